@@ -108,8 +108,9 @@ rbac:
   externalAccess: false
   # Allows the operator to delete ConfigMaps. It never does, but an API server with the admission plugin
   # OwnerReferencesPermissionEnforcement, as on OpenShift, requires the permission for changing a ConfigMap's owner.
-  # That happens when a JetJob's deletionPolicy changes to or from Retain, and when retained state is deleted.
-  configMapOwners: false
+  # That happens when a deleted JetJob has nothing to retain, and when its deletionPolicy changes. On other API servers,
+  # you can turn it off.
+  configMapOwners: true
 
 admissionPolicy:
   # Creates ValidatingAdmissionPolicies that reject requests which bypass the operator: foreground deletion of a

@@ -77,6 +77,7 @@ async function measureRounds(plugin: InstalledPlugin, jar: string, rounds: numbe
         jar,
         "--name",
         name,
+        "--deletion-policy=Cancel",
         "--",
         ...args(name),
       ).result;

@@ -8,6 +8,7 @@ import { JobWorld, type JobWorldOptions } from "./jetjob/job-world.ts";
 import {
   deleteJetJob,
   deploy,
+  discardJetJob,
   type JobAction,
   onCluster,
   perform,
@@ -56,6 +57,7 @@ const cases = {
   "an upgrade after a graceful request": { job: "a", acts: [suspendByHand("a"), upgradeA], goal: isUpgraded("a") },
   "a suspension": { job: "a", acts: [suspend("a")], goal: endsAs("Suspended") },
   "a deletion": { job: "a", acts: [suspendByHand("a"), deleteJetJob("a")], goal: endsAs("Gone") },
+  "a deletion with Cancel": { job: "a", acts: [suspendByHand("a"), discardJetJob("a")], goal: endsAs("Gone") },
   "the upgrade of another job": {
     job: "a",
     sink: "Unstoppable",

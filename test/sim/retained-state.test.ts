@@ -9,6 +9,7 @@ import {
   restartWorkload,
   retentionWorkloads,
   retryWorkload,
+  stoppedPruneWorkload,
 } from "./jetjob/retention-workloads.ts";
 import { Tally } from "./lanes.ts";
 import { createRandom } from "./model/random.ts";
@@ -65,6 +66,24 @@ describe("retained state and restarts in the simulation", { timeout: testTimeout
           jetJob: { ...jetJob, spec: { ...jetJob.spec, deletionPolicy: "Cancel" } },
         });
     expect((await runJobSchedule(pruneWorkload, { ...calm, planJob })).base.violation?.invariant).toBe("exactlyOnce");
+  });
+
+  test("a JetJob leaves a stopped cluster without its start", async () => {
+    const { base } = await runJobSchedule(stoppedPruneWorkload, calm);
+    expect(base.violation).toBeUndefined();
+    expect(base.counters.of("JetJob event: Suspending")).toBe(0);
+    expect(base.engine.largest?.jobs.named("a")?.status).toBe("SUSPENDED");
+  });
+
+  test("converges detects a cluster planner that resumes a retained job", async () => {
+    const world = await runJobSchedule(stoppedPruneWorkload, {
+      ...calm,
+      plan:
+        (plan) =>
+        ({ jetJobs, ...facts }) =>
+          plan({ ...facts, jetJobs: jetJobs?.known ? { ...jetJobs, retainedJobIds: [] } : jetJobs }),
+    });
+    expect(world.base.violation?.invariant).toBe("converges");
   });
 
   test("runningJobUntouched detects a planner that repeats a restart", async () => {

@@ -73,7 +73,7 @@ spec:
     title: "Objects of a job",
     introduction:
       "The operator creates these objects. The Kubernetes objects are deleted with the JetJob. " +
-      "The job and its snapshot copies in Hazelcast are deleted too, if `deletionPolicy` is `Cancel`. " +
+      "The job and its snapshot copies in Hazelcast are deleted too, if `status.inEffect.deletionPolicy` is `Cancel`. " +
       "With `Retain`, the ConfigMap with the operator's record stays too.",
     objects: [
       ["ConfigMap with the operator's record of revisions and of the rollout in progress", names.ledger],

@@ -81,12 +81,12 @@ export const spec = z
       ),
     deletionPolicy: z
       .enum(["Cancel", "Retain", "Orphan"])
-      .default("Cancel")
       .describe(
-        "What deleting the JetJob does. Cancel cancels the job and deletes its state. " +
-          "Retain suspends the job and keeps its state for the next JetJob of this name. " +
-          "Orphan leaves the job running.",
-      ),
+        "What deleting the JetJob does. Retain suspends the job and keeps its state for the next JetJob of this name. " +
+          "Cancel cancels the job and deletes its state. Orphan leaves the job running. " +
+          "The default is Retain, except for a job that has completed or has no snapshots.",
+      )
+      .exactOptional(),
   })
   .meta({
     description: "Desired state of the job. The JetJob's name is also the job's name in Hazelcast.",

@@ -179,6 +179,12 @@ export const status = z
       })
       .describe("The last request to create or delete a named snapshot, as `kubectl jet snapshot` makes it.")
       .exactOptional(),
+    inEffect: z
+      .object({
+        deletionPolicy: shortText().describe("What deleting the JetJob would do now.").exactOptional(),
+      })
+      .describe("The settings in effect, including those that the spec leaves to the operator.")
+      .exactOptional(),
     lockRequest: z
       .object({
         token: shortText().describe("Identifies the request. The JetJob never uses a token twice."),

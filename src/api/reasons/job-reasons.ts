@@ -25,7 +25,8 @@ export const jobBlockReasons = {
   },
   ClusterStopped: {
     resolution: "Transient",
-    meaning: "The cluster is stopped. A deletion also waits, because the archive would bring the job back.",
+    meaning:
+      "The cluster is stopped. A deletion with `Cancel` also waits, because the archive would bring the job back.",
     advice:
       "Start the cluster, or resolve what blocks its start. To delete only the JetJob, set `spec.deletionPolicy` to `Orphan`.",
   },

@@ -1,4 +1,4 @@
-/** Lists and deletes the state that JetJobs with `deletionPolicy: Retain` have left. */
+/** Lists and deletes the state that deleted JetJobs have kept. */
 
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
@@ -16,7 +16,7 @@ import { formatJson, formatTable } from "../terminal-output-formatting.ts";
 export const retainedList = defineCommand({
   name: "retained list",
   description: "lists the state that deleted JetJobs have kept",
-  details: "A JetJob with deletionPolicy Retain leaves its job suspended. Apply the JetJob again to continue it.",
+  details: "A deleted JetJob leaves its job suspended. Apply the JetJob again to continue it.",
   positionals: [],
   options: {},
   examples: ["kubectl jet retained list", "kubectl jet retained list -A -o json"],

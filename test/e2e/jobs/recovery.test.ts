@@ -29,7 +29,12 @@ const name = "counter";
 const job = testedJob(cluster, name, () => operator);
 const { deletion: _, persistentVolumeClaimRetentionPolicy: __, ...keepingVolumes } = jetJobClusterSpec(version, 1);
 const clusterSpec = { ...keepingVolumes, backup: { keep: 2 } };
-const spec = { ...versionedSpec(name, { version: "v1" }), startFrom: { empty: true, token: "long ago" } };
+/** With Cancel, the ledger is deleted with the JetJob, so the next one has to recognize the job by its stamp. */
+const spec = {
+  ...versionedSpec(name, { version: "v1" }),
+  startFrom: { empty: true, token: "long ago" },
+  deletionPolicy: "Cancel" as const,
+};
 
 let operator: Release | undefined;
 let reader: EngineClient | undefined;

@@ -29,7 +29,6 @@ const job = testedJob(cluster, name, () => operator);
 const { deletion: _, persistentVolumeClaimRetentionPolicy: __, ...clusterSpec } = jetJobClusterSpec(version, 1);
 const spec = (label: string): JobSpec => ({
   ...versionedSpec(name, { version: label }),
-  deletionPolicy: "Retain",
   pod: { env: [{ name: "VERSION_SUFFIX", valueFrom: { secretKeyRef: { name: "login", key: "value" } } }] },
 });
 

@@ -36,6 +36,11 @@ beforeAll(async () => {
 });
 afterAll(() => operator?.end());
 
+function plugin(command: string, args = ""): Promise<string> {
+  const shell = userShell(clusterHost.kubeconfigPath);
+  return shell.run(`kubectl jet ${command} -n ${cluster.namespace} ${args}`).finally(() => shell.end());
+}
+
 async function expectNoNewResults(): Promise<void> {
   const before = await reader.size(name);
   await sleep(1_500);
@@ -87,9 +92,9 @@ test("suspends the job and resumes it from its state", async () => {
 });
 
 test("retains the state of a deleted JetJob for the next one", async () => {
-  await job.apply({ ...secondVersion, deletionPolicy: "Retain" });
-  const { jobId } = (await job.ready()).status ?? {};
-  await cluster.kubectl("delete", "jetjob", name);
+  const { jobId, inEffect } = (await job.ready()).status ?? {};
+  expect(inEffect?.deletionPolicy).toBe("Retain");
+  await cluster.kubectl("delete", "jetjob", name, "--cascade=foreground");
   await expectNoNewResults();
   await job.apply(secondVersion);
   expect((await job.ready()).status?.jobId).toBe(jobId);
@@ -107,14 +112,16 @@ test("restarts the job with its state, and reports that data flows", async () =>
   await expectExactlyOnce(reader, name, ["v1", "v2"]);
 });
 
-test("cancels the job when the JetJob is deleted", async () => {
+test("lists the state of a deleted JetJob, and discards it on request", async () => {
+  await cluster.kubectl("delete", "jetjob", name);
+  expect(await plugin("retained list")).toContain(`${name}\t${cluster.name}`);
+  await plugin(`retained delete ${name}`);
   await job.remove();
-  await expectNoNewResults();
+  await cluster.waitFor("no jobs", ({ status }) => (status?.jobs ?? []).length === 0);
 });
 
 test("runs a JAR that the plugin uploads", async () => {
-  const shell = userShell(clusterHost.kubeconfigPath);
   const args = versionedSpec("uploaded", { version: "v1" }).jar.arguments.join(" ");
-  const command = `kubectl jet submit -n ${cluster.namespace} ${cluster.name} ${jar} --name uploaded -- ${args}`;
-  expect(await shell.run(command).finally(() => shell.end())).toContain("Revision 1 is running");
+  const printed = await plugin(`submit ${cluster.name} ${jar} --name uploaded`, `-- ${args}`);
+  expect(printed).toContain("Revision 1 is running");
 });

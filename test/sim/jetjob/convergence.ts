@@ -1,7 +1,12 @@
 /** Checks that every JetJob comes to rest after the faults have ended, and that it leaves nothing behind. */
 
 import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
-import { isSnapshotCopyOf, jetJobResource, jobLabel } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
+import {
+  isSnapshotCopyOf,
+  jetJobResource,
+  jobChildNames,
+  jobLabel,
+} from "../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import { sameJson } from "../../../src/lib/same-json.ts";
 import { byOperator } from "../invariants/invariant.ts";
@@ -118,7 +123,20 @@ function leftoverProblem(world: JobWorld, jetJob: JetJob): string | undefined {
   return isReady(jetJob) && copies.length > 1 ? `the copies ${copies.join(", ")} are left` : undefined;
 }
 
-function deletionProblem(world: JobWorld, { name, wasLedgerDeleted }: JobHistory): string | undefined {
+/** Retained state consists of the ledger, the copies and a job that does not run. */
+function retentionProblem(world: JobWorld, { name, wasLedgerDeleted }: JobHistory): string | undefined {
+  const job = world.base.engine.largest?.jobs.named(name);
+  const isOwn = job && !world.foreignJobs.has(job.id) && !wasLedgerDeleted;
+  if (isOwn && job.status !== "SUSPENDED" && !world.resumedByHand.has(job.id))
+    return `its retained job ${job.id} is ${job.status}`;
+  const [helper] = [resources.jobs, resources.pods].flatMap((kind) => childrenOf(world, name, kind));
+  return helper && `${helper.metadata.name} is left`;
+}
+
+function deletionProblem(world: JobWorld, history: JobHistory): string | undefined {
+  const { name, wasLedgerDeleted, jetJob } = history;
+  const hasLedger = world.base.api.get(resources.configMaps, jobChildNames(name).ledger) !== undefined;
+  if (hasLedger && jetJob.spec.deletionPolicy !== "Cancel") return retentionProblem(world, history);
   const job = world.base.engine.largest?.jobs.named(name);
   // A restore brings back what the archive holds, and the record of a job can have been in the deleted ledger.
   if (job && !world.foreignJobs.has(job.id) && !wasLedgerDeleted && !world.wasRestored)

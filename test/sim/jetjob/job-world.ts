@@ -39,6 +39,7 @@ export class JobWorld {
   readonly submissions = new Set<string>();
   /** The IDs of the jobs that the user has submitted without a JetJob. */
   readonly foreignJobs = new Set<string>();
+  readonly resumedByHand = new Set<string>();
   /** When all members last formed one cluster. */
   wholeAt = Number.NEGATIVE_INFINITY;
   /** When a majority of the members was last connected. */

@@ -86,14 +86,23 @@ function story(
   [first, ...others]: [JobAction, ...JobAction[]],
   clusterOf = "deployment",
 ): JobWorkload {
-  const acts = [deploy("a", "jar", { deletionPolicy: "Retain" }), ready(first), ...others];
+  const acts = [deploy("a"), ready(first), ...others];
   return { name, outcome, acts, spec: jobWorkloadNamed(clusterOf).spec };
 }
 
 export const pruneWorkload = story("prune", "Ready", [prune, applyAgain()]);
 
+const pruneWhileStopped: [JobAction, ...JobAction[]] = [
+  onCluster(edit({ suspend: true })),
+  { ...prune, when: ({ base }) => isStopped(base) },
+  whenGone(onCluster(edit({ suspend: false }))),
+];
+
+export const stoppedPruneWorkload = story("prune in a stopped cluster for good", "Gone", pruneWhileStopped);
+
 export const retentionWorkloads: readonly JobWorkload[] = [
   pruneWorkload,
+  stoppedPruneWorkload,
   ...(["Preparing", "Copying", "Canceling", "Submitting", "Verifying"] as const).map((step) =>
     story(`prune at the step ${step}`, "Ready", [atStep("a", step, prune), upgrade("a", "healthy"), applyAgain()]),
   ),
@@ -108,6 +117,7 @@ export const retentionWorkloads: readonly JobWorkload[] = [
     onCluster(edit({ suspend: false }, { when: isStopped })),
     applyAgain(),
   ]),
+  story("prune in a stopped cluster", "Ready", [...pruneWhileStopped, applyAgain()]),
   story(
     "prune and restore",
     "Ready",

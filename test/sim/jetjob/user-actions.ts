@@ -99,11 +99,22 @@ export const deleteJetJob = (name: string): JobAction => ({
   act: (world) => world.jetJob(name) && world.base.api.delete("person", jetJobResource, name),
 });
 
+export const discardJetJob = (name: string): JobAction => ({
+  message: `deletes the JetJob ${name} with its state`,
+  act(world) {
+    if (!world.jetJob(name)) return;
+    editJob(world, name, () => ({ deletionPolicy: "Cancel" }));
+    deleteJetJob(name).act(world);
+  },
+});
+
 export const removeJetJob = (name: string): JobAction => ({
   message: `deletes the JetJob ${name} without canceling its job`,
   act({ base: { api } }) {
     api.change("person", jetJobResource, name, (old) => ({ ...old, metadata: { ...old.metadata, finalizers: [] } }));
     api.delete("person", jetJobResource, name);
+    const { ledger } = jobChildNames(name);
+    if (api.get(resources.configMaps, ledger)) api.delete("garbage-collector", resources.configMaps, ledger);
   },
 });
 
@@ -154,8 +165,9 @@ export const suspendByHand = (name: string) =>
   });
 
 export const resumeByHand = (name: string) =>
-  byHand("resumes", name, ({ base }, job, subcluster) => {
+  byHand("resumes", name, ({ base, resumedByHand }, job, subcluster) => {
     if (job.status !== "SUSPENDED") return;
+    resumedByHand.add(job.id);
     Object.assign(job, { status: "NOT_RUNNING", suspendedBy: undefined, recordedAt: base.timeline.now });
     base.engine.startJobs(subcluster);
   });

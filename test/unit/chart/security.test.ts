@@ -53,7 +53,7 @@ describe.each(installations)("the RBAC rules of the %s operator", (_, objects) =
     expect(verbs.filter((verb) => ["escalate", "bind", "impersonate", "deletecollection"].includes(verb))).toEqual([]);
   });
 
-  test.each(["statefulsets", "persistentvolumeclaims", "jetclusters", "jetjobs", "services", "configmaps"])(
+  test.each(["statefulsets", "persistentvolumeclaims", "jetclusters", "jetjobs", "services"])(
     "do not allow deleting %s",
     (resource) => {
       const verbs = verbsOn(rules, resource);

@@ -82,7 +82,9 @@ export function readCaches(
     claims: claimFacts(cluster, findDataPvcs(caches, cluster)),
     placement: { services: memberServiceFacts(name, caches.services.ownedBy(uid)) },
     archive: withBegunRestore(state, archiveFacts(caches, cluster, deps.withoutArchiveImage)),
-    jetJobs: deps.jetJobs && observeJetJobs(deps.jetJobs, state, cluster, deps.elapsed()),
+    jetJobs:
+      deps.jetJobs &&
+      observeJetJobs({ jetJobs: deps.jetJobs, configMaps: caches.configMaps }, state, cluster, deps.elapsed()),
     nameConflicts: state.nameConflicts,
     rejectedRequests: rejectionFacts(state.rejectedWrites.current()),
     ...cachedHashes(state, deps.hashes, { cluster, engine, files: caches.configMaps.get(namespace, names.config) }),

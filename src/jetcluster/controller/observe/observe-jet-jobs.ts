@@ -1,4 +1,9 @@
+import type { V1ConfigMap } from "@kubernetes/client-node";
+import * as z from "zod";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
+import { jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import type { IndexFunction, Lister } from "../../../kube/cache/store.ts";
+import { keyOf, objectKey } from "../../../kube/resource-types.ts";
 import { type JetJobsFacts, jetJobFacts } from "../../core/model/jobs/jet-job-facts.ts";
 import { maxLoadingMillis } from "../timing.ts";
 import { type JetJobCache, jetJobsOfCluster } from "../watch-jet-jobs.ts";
@@ -9,12 +14,15 @@ export interface JetJobsState {
 }
 
 /**
- * Reads the cluster's JetJobs from the informer cache.
+ * Reads the cluster's JetJobs, and the ledgers of deleted ones, from the informer caches.
  * @param elapsed the monotonic time in milliseconds.
  * @returns undefined if the cluster does not allow JetJobs.
  */
 export function observeJetJobs(
-  cache: JetJobCache,
+  {
+    jetJobs: cache,
+    configMaps,
+  }: { readonly jetJobs: JetJobCache; readonly configMaps: Pick<Lister<V1ConfigMap>, "byIndex"> },
   state: JetJobsState,
   { metadata, spec }: JetCluster,
   elapsed: number,
@@ -25,5 +33,33 @@ export function observeJetJobs(
     return { known: false, loading: elapsed - state.jetJobsUnknownSince < maxLoadingMillis };
   }
   state.jetJobsUnknownSince = undefined;
-  return { known: true, jobs: jetJobsOfCluster(cache, metadata.namespace, metadata.name).map(jetJobFacts) };
+  const jobs = jetJobsOfCluster(cache, metadata.namespace, metadata.name).map(jetJobFacts);
+  const retainedJobIds = configMaps
+    .byIndex(byRetainingCluster, keyOf({ metadata }))
+    .filter((ledger) => !jobs.some(({ name }) => name === ledger.metadata?.labels?.[jobLabel.job]))
+    .flatMap((ledger) => readRetainedJobs(ledger)?.ids ?? []);
+  return { known: true, jobs, ...(retainedJobIds.length > 0 && { retainedJobIds }) };
+}
+
+const byRetainingCluster: IndexFunction = (object) => {
+  const cluster = readRetainedJobs(object as V1ConfigMap)?.cluster;
+  return cluster === undefined ? undefined : objectKey(object.metadata.namespace, cluster);
+};
+
+const listedJob = z.object({ id: z.string() });
+/** The part of a JetJob's ledger that concerns the cluster. A restore can bring back a job of its history. */
+const retainedLedger = z.object({
+  retainedIn: z.string(),
+  job: listedJob.optional(),
+  history: z.array(listedJob).default([]),
+});
+
+function readRetainedJobs({ metadata, data }: V1ConfigMap) {
+  if (metadata?.labels?.[jobLabel.job] === undefined || data?.["ledger"] === undefined) return undefined;
+  try {
+    const { retainedIn, job, history } = retainedLedger.parse(JSON.parse(data["ledger"]));
+    return { cluster: retainedIn, ids: [...(job ? [job] : []), ...history].map(({ id }) => id) };
+  } catch {
+    return undefined;
+  }
 }

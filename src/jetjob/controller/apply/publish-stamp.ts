@@ -2,6 +2,7 @@ import { hasEnded } from "../../../hazelcast/job-status.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import { formatJobStamp } from "../../core/ledger/job-stamp.ts";
 import { hasUsedCluster, knowsJob } from "../../core/ledger/ledger.ts";
+import { deletionPolicyInEffect } from "../../core/model/deletion-policy.ts";
 import { clusterAvailable } from "../../core/plan/checks/cluster-available.ts";
 import type { JobStep } from "../../core/plan/step/step.ts";
 import type { EffectContext } from "./write-children.ts";
@@ -15,7 +16,7 @@ export async function publishStamp(context: EffectContext, executed: JobStep): P
   const { deps, state, observation, target, signal } = context;
   const { jetJob, cluster, engine, ledger: reading } = observation;
   const { name, deletionTimestamp } = jetJob.metadata;
-  if (deletionTimestamp !== undefined && jetJob.spec.deletionPolicy === "Cancel") return;
+  if (deletionTimestamp !== undefined && deletionPolicyInEffect(observation) === "Cancel") return;
   if (reading.kind !== "ledger" || !engine.known || !target || clusterAvailable(observation)) return;
   const written = executed.kind === "effect" && "ledger" in executed.effect ? executed.effect.ledger : undefined;
   const ledger = written ?? reading.ledger;

@@ -2,6 +2,7 @@
 
 import { type JarRemoval, reservationMillis } from "../../../engine/deploy/stored-jars.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
+import { deletionPolicyInEffect } from "../../core/model/deletion-policy.ts";
 import { hasUploadedJars, neededJars } from "../../core/model/needed-jars.ts";
 import { clusterAvailable } from "../../core/plan/checks/cluster-available.ts";
 import type { JobStep } from "../../core/plan/step/step.ts";
@@ -26,7 +27,7 @@ export async function removeUnusedJars(context: EffectContext, step: JobStep): P
 /** An orphaned job keeps its stamp, and with it the jar that it runs. */
 export async function removeJarsOfDeletedJob(context: EffectContext): Promise<void> {
   const { jetJob, ledger: reading } = context.observation;
-  if (jetJob.spec.deletionPolicy === "Retain" || clusterAvailable(context.observation)) return;
+  if (deletionPolicyInEffect(context.observation) === "Retain" || clusterAvailable(context.observation)) return;
   if (!hasUploadedJars(jetJob, reading.kind === "ledger" ? reading.ledger : {})) return;
   await remove(context, { isUnused: unusedExcept(context, []), release: jetJob.metadata.name });
 }

@@ -14,6 +14,7 @@ import {
 } from "../../../runtime/read-warning-events.ts";
 import type { JobLedgerReading } from "../../core/ledger/ledger.ts";
 import { readLedgerConfigMap } from "../../core/ledger/read-config-map.ts";
+import { isRetainedOrUnset } from "../../core/model/deletion-policy.ts";
 import { helperFacts } from "../../core/model/helper-facts.ts";
 import type { HelperFacts } from "../../core/model/observation.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
@@ -63,7 +64,7 @@ export function isUnownedChild(jetJob: JetJob, configMap: V1ConfigMap | undefine
 
 export function findUnownedConfigMap({ caches }: JobControllerDependencies, jetJob: JetJob): string | undefined {
   const { ledger, launcher } = jobChildNames(jetJob.metadata.name);
-  return (jetJob.spec.deletionPolicy === "Retain" ? [launcher] : [ledger, launcher]).find((name) =>
+  return (isRetainedOrUnset(jetJob.spec) ? [launcher] : [ledger, launcher]).find((name) =>
     isUnownedChild(jetJob, caches.configMaps.get(jetJob.metadata.namespace, name)),
   );
 }

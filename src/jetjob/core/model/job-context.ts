@@ -1,5 +1,6 @@
 import { hasEnded } from "../../../hazelcast/job-status.ts";
 import type { JobLedger, Rollout } from "../ledger/ledger.ts";
+import { isRetainedOrUnset } from "./deletion-policy.ts";
 import type { ClusterFacts, EngineJob, HelperFacts, JobObservation, KnownEngine } from "./observation.ts";
 
 /** The observation of a JetJob whose ledger and cluster exist, and whose jobs could be listed. */
@@ -32,7 +33,7 @@ export function jobContext(observation: JobObservation, ledger: JobLedger): JobC
 }
 
 export function isBeingRetained({ metadata, spec }: JobObservation["jetJob"]): boolean {
-  return metadata.deletionTimestamp !== undefined && spec.deletionPolicy === "Retain";
+  return metadata.deletionTimestamp !== undefined && isRetainedOrUnset(spec);
 }
 
 export function timeOf({ now }: Pick<JobObservation, "now">): string {

@@ -1,11 +1,12 @@
 import { jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { hasUsedCluster, isJobOf, type JobLedger, knowsJob } from "../ledger/ledger.ts";
+import { deletionPolicyInEffect } from "../model/deletion-policy.ts";
 import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { clusterAcceptsJobs, clusterAvailable } from "./checks/cluster-available.ts";
 import { deleteUnusedHelper } from "./clean-up.ts";
-import { recordDeletionPolicy, retainState } from "./retention.ts";
+import { recordDeletionPolicy, retainInStoppedCluster, retainState } from "./retention.ts";
 import { awaitCopyPodTermination } from "./rollout/prepare.ts";
 import { awaitArrival, pendingSubmission } from "./rollout/submit.ts";
 import { act, done, inProgress, type JobStep, waitFor } from "./step/step.ts";
@@ -16,18 +17,21 @@ import { cancelJob } from "./stop-job.ts";
  * records no progress in the ledger, because the garbage collector may already have deleted it.
  */
 export function planDeletion(observation: JobObservation, ledger: JobLedger): JobStep {
-  const { metadata, spec } = observation.jetJob;
-  if (!metadata.finalizers?.includes(jobFinalizer)) return done;
-  const needsNoCluster = spec.deletionPolicy === "Orphan" || !hasUsedCluster(ledger);
+  if (!observation.jetJob.metadata.finalizers?.includes(jobFinalizer)) return done;
+  const policy = deletionPolicyInEffect(observation);
+  const needsNoCluster =
+    policy === "Orphan" || !hasUsedCluster(ledger) || clusterAcceptsJobs(observation) !== undefined;
   const isForcedOut = needsNoCluster && observation.rejectedRequests.length > 0;
-  const policy = observation.ledger.kind === "ledger" && recordDeletionPolicy({ ...observation, ledger });
-  if (policy && !isForcedOut) return policy;
+  const ownership = observation.ledger.kind === "ledger" && recordDeletionPolicy({ ...observation, ledger }, policy);
+  if (ownership && !isForcedOut) return ownership;
   const release = act({ kind: "RemoveFinalizer" }, "removing the finalizer");
-  if (needsNoCluster || clusterAcceptsJobs(observation)) return release;
+  if (needsNoCluster || (policy === "Retain" && observation.ledger.kind === "foreign")) return release;
   const blocker = clusterAvailable(observation);
+  if (blocker)
+    return (policy === "Retain" ? retainInStoppedCluster(observation, ledger) : undefined) ?? waitFor(blocker);
   const context = jobContext(observation, ledger);
-  if (blocker || !context) return blocker ? waitFor(blocker) : done;
-  if (spec.deletionPolicy === "Retain") return observation.ledger.kind === "foreign" ? release : retainState(context);
+  if (!context) return done;
+  if (policy === "Retain") return offeringCancel(retainState(context));
   return (
     awaitClusterDeletion(context) ??
     cancelOwnJob(context) ??
@@ -35,6 +39,13 @@ export function planDeletion(observation: JobObservation, ledger: JobLedger): Jo
     deleteCopy(context) ??
     act({ kind: "RemoveFinalizer", removesStamp: true }, "removing the stamp and the finalizer")
   );
+}
+
+/** A job can be canceled in states in which it cannot be suspended. */
+function offeringCancel(step: JobStep): JobStep {
+  if (step.kind !== "wait") return step;
+  const remedy = `${step.for.remedy}; or, to delete the job with its state, set spec.deletionPolicy to Cancel`;
+  return { ...step, for: { ...step.for, remedy } };
 }
 
 const clusterDeletionMillis: Millis = 5_000;

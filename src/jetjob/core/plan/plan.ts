@@ -46,7 +46,7 @@ export function planJob(observation: JobObservation): JobStep {
   if (unusable) return waitFor(unusable);
   if (!finalizers?.includes(jobFinalizer)) return act({ kind: "AddFinalizer" }, "adding the finalizer");
   // This also creates a retained ledger, because removing its owner later needs another permission on OpenShift.
-  const policy = recordDeletionPolicy({ jetJob, ledger });
+  const policy = recordDeletionPolicy({ jetJob, ledger }, jetJob.spec.deletionPolicy);
   if (policy) return policy;
   if (reading.kind === "absent") return act({ kind: "WriteLedger", ledger }, "creating the ledger");
   const request = recordRestartRequest({ jetJob, ledger });
@@ -180,9 +180,17 @@ function ledgerUsable({ ledger, jetJob }: JobObservation): JobBlocker | undefine
     };
   }
   if (ledger.kind !== "foreign") return undefined;
+  if (ledger.retainedIn !== undefined) {
+    return {
+      check: "LedgerNameTaken",
+      observed: `a deleted JetJob of this name has kept its state in the cluster ${ledger.retainedIn}`,
+      needed: "a name without retained state in another cluster",
+      remedy: `use another name; or, to discard that state, delete this JetJob, run kubectl jet retained delete ${name} -n ${namespace}, and create it again`,
+    };
+  }
   return {
     check: "LedgerNameTaken",
-    observed: `the ConfigMap ${configMap} exists and belongs to ${ledger.retainedIn ? `a retained job in the cluster ${ledger.retainedIn}` : "something else"}`,
+    observed: `the ConfigMap ${configMap} exists and belongs to something else`,
     needed: `the name ${configMap} for the JetJob's ledger`,
     remedy:
       "wait if an earlier JetJob of this name was just deleted; otherwise delete the ConfigMap or use another name",

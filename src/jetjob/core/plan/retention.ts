@@ -3,8 +3,10 @@
  * that ledger, and continues as it would after a restart of the operator.
  */
 
-import { hasUsedCluster, knowsJob } from "../ledger/ledger.ts";
+import { hasUsedCluster, type JobLedger, knowsJob } from "../ledger/ledger.ts";
+import type { DeletionPolicy } from "../model/deletion-policy.ts";
 import type { JobContext, RolloutContext } from "../model/job-context.ts";
+import type { JobObservation } from "../model/observation.ts";
 import { heldByCluster } from "./checks/cluster-available.ts";
 import { deleteUnusedHelper } from "./clean-up.ts";
 import { handleMissingJob } from "./handle-missing-job.ts";
@@ -18,11 +20,14 @@ import { stopFailedRevision, verify } from "./rollout/verify.ts";
 import { act, type JobStep, normal, record } from "./step/step.ts";
 import { suspendOrResume } from "./suspend-and-resume.ts";
 
-/** The ledger loses its owner as soon as the policy is set, because a foreground deletion removes owned objects first. */
-export function recordDeletionPolicy(context: Pick<JobContext, "jetJob" | "ledger">): JobStep | undefined {
+/** The ledger has no owner while it may have to outlive the JetJob, because a foreground deletion removes owned objects first. */
+export function recordDeletionPolicy(
+  context: Pick<JobContext, "jetJob" | "ledger">,
+  policy: DeletionPolicy = "Retain",
+): JobStep | undefined {
   const { metadata, spec } = context.jetJob;
   const leavesNothing = metadata.deletionTimestamp !== undefined && !hasUsedCluster(context.ledger);
-  const retainedIn = spec.deletionPolicy === "Retain" && !leavesNothing ? spec.cluster : undefined;
+  const retainedIn = policy === "Retain" && !leavesNothing ? spec.cluster : undefined;
   if (retainedIn === context.ledger.retainedIn) return undefined;
   return record(context, { retainedIn }, `the ledger ${retainedIn ? "outlives" : "is deleted with"} the JetJob`);
 }
@@ -34,7 +39,7 @@ export function retainState(context: JobContext): JobStep {
   const message =
     active?.details?.takesSnapshots === false
       ? "the job has no processing guarantee and therefore no snapshot, so the next JetJob of this name resumes it without state"
-      : "the job's state is kept for the next JetJob of this name";
+      : keptMessage(context);
   return (
     recordDeletionPolicy(context) ??
     (active && !knowsJob(ledger, active) ? undefined : stopOwnJob(context)) ??
@@ -43,6 +48,23 @@ export function retainState(context: JobContext): JobStep {
     (copying && awaitCopyPodTermination(copying)) ??
     act({ kind: "RemoveFinalizer" }, message, normal("Retained"))
   );
+}
+
+/**
+ * Releases the JetJob of a stopped cluster, whose start does not resume a job that a retained ledger names. A job whose
+ * ID or carried-over state the ledger has yet to record needs the running cluster.
+ */
+export function retainInStoppedCluster(observation: JobObservation, ledger: JobLedger): JobStep | undefined {
+  const { jetJob, cluster } = observation;
+  if (cluster?.unavailable?.kind !== "Stopped" || cluster.restartsJobsByItself) return undefined;
+  const isCarriedOver = cluster.awaitingResubmission.some(({ name }) => name === jetJob.metadata.name);
+  if (ledger.sent || isCarriedOver) return undefined;
+  const release = act({ kind: "RemoveFinalizer" }, keptMessage(observation), normal("Retained"));
+  return recordDeletionPolicy({ jetJob, ledger }) ?? release;
+}
+
+function keptMessage({ jetJob: { metadata } }: Pick<JobObservation, "jetJob">): string {
+  return `the job's state is kept for the next JetJob of this name; to discard it: kubectl jet retained delete ${metadata.name} -n ${metadata.namespace}`;
 }
 
 function stopOwnJob(context: JobContext): JobStep | undefined {

@@ -102,7 +102,7 @@ function force(context: JobContext, { id, details }: EngineJob, effect: ForcingE
 /** The ledger of a deleted JetJob may be gone, and the error that has caused a rollback is the more useful one. */
 function withReport(context: JobContext, message: string): JobLedger | undefined {
   const { ledger, jetJob } = context;
-  const mayBeGone = jetJob.metadata.deletionTimestamp !== undefined && jetJob.spec.deletionPolicy !== "Retain";
+  const mayBeGone = jetJob.metadata.deletionTimestamp !== undefined && ledger.retainedIn === undefined;
   if (mayBeGone || ledger.rollout?.kind === "Rollback") return undefined;
   if (!ledger.job || ledger.lastError?.message === message) return undefined;
   return nextLedger(ledger, { lastError: { at: timeOf(context), revision: ledger.job.revision.number, message } });

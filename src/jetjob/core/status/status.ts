@@ -7,6 +7,7 @@ import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import { recoverLedger } from "../ledger/recover-ledger.ts";
+import { deletionPolicyInEffect } from "../model/deletion-policy.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";
 import type { JobBlocker, JobStep } from "../plan/step/step.ts";
 import { jobConditions } from "./conditions.ts";
@@ -42,6 +43,7 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),
     ...(flow && { flow }),
+    inEffect: { deletionPolicy: deletionPolicyInEffect(observation) },
     ...describeRollout(ledger, blocker),
     ...(lock && { lockRequest: { token: lock.token, since: apiTime(lock.since) } }),
     ...(blocker && { blockedBy }),

@@ -27,7 +27,7 @@ export interface TestedJob {
   waitForReason(reason: string, timeoutMillis?: number): Promise<JetJob>;
   /** Waits until the job is Stable and Ready, with no rollout in progress. */
   ready(timeoutMillis?: number): Promise<JetJob>;
-  /** Deletes the JetJob and waits until it and its ledger are gone. */
+  /** Deletes the JetJob with its state, unless its policy is Orphan, and waits until it and its ledger are gone. */
   remove(): Promise<void>;
 }
 
@@ -63,6 +63,9 @@ export function testedJob(cluster: TestedCluster, name: string, operator: () => 
       waitFor(`the reason ${reason}`, (job) => jobCondition(job, "Ready")?.reason === reason, millis),
     ready: (millis) => waitFor("Stable and Ready", isReady, millis),
     async remove() {
+      const found = await read().catch(() => undefined);
+      if (found && !found.metadata.deletionTimestamp && found.spec.deletionPolicy !== "Orphan")
+        await cluster.kubectl("patch", kind, name, "--type=merge", '--patch={"spec":{"deletionPolicy":"Cancel"}}');
       await cluster.kubectl("delete", kind, name, "--ignore-not-found", "--wait=false");
       const ledger = cluster.at("configmaps", jobChildNames(name).ledger);
       await wait("its deletion", async () => ((await isGone(api, path)) && (await isGone(api, ledger))) || undefined);

@@ -1,3 +1,4 @@
+import type { V1ConfigMap } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
 import { label, managedBy } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../../../src/api/jetjob/jet-job.ts";
@@ -6,7 +7,9 @@ import { spec } from "../../../../src/api/jetjob/spec.ts";
 import { createCaches } from "../../../../src/jetcluster/controller/informer-caches.ts";
 import { observeJetJobs } from "../../../../src/jetcluster/controller/observe/observe-jet-jobs.ts";
 import { clustersAffectedBy } from "../../../../src/jetcluster/controller/watch-jet-jobs.ts";
+import { ledgerKey } from "../../../../src/jetjob/core/ledger/ledger.ts";
 import { createStore, type StoreChange } from "../../../../src/kube/cache/store.ts";
+import type { KubeObject } from "../../../../src/kube/resource-types.ts";
 import type { SharedInformers } from "../../../../src/runtime/shared-informers.ts";
 import { lockRequest } from "../core/jet-job-fixture.ts";
 import { observe } from "../core/observation-fixture.ts";
@@ -42,13 +45,38 @@ test("queues the cluster when a JetJob is added or deleted", () => {
 test("observes only the JetJobs of this cluster, and only if it allows them", () => {
   const store = createStore<JetJob>();
   for (const each of [fraud, jetJob("a", { cluster: "other" }), jetJob("b", { namespace: "other" })]) store.put(each);
-  const cache = { byIndex: store.byIndex, reachedVersion: () => "1" };
+  const cache = {
+    jetJobs: { byIndex: store.byIndex, reachedVersion: () => "1" },
+    configMaps: createStore<V1ConfigMap>(),
+  };
   expect(observeJetJobs(cache, {}, allowing, 0)).toMatchObject({ known: true, jobs: [{ name: "fraud" }] });
   expect(observeJetJobs(cache, {}, observe().cluster, 0)).toBeUndefined();
 });
 
+test("observes the jobs that deleted JetJobs have retained in this cluster", () => {
+  const jetJobs = createStore<JetJob>();
+  jetJobs.put(fraud);
+  const configMaps = createStore<V1ConfigMap>();
+  const ledgers = {
+    fraud: { retainedIn: "orders", job: { id: "in use" } },
+    pruned: { retainedIn: "orders", job: { id: "new" }, history: [{ id: "old" }] },
+    elsewhere: { retainedIn: "other", job: { id: "elsewhere" } },
+    orphaned: { job: { id: "orphaned" } },
+    damaged: [],
+  };
+  for (const [name, ledger] of Object.entries(ledgers)) {
+    const metadata = { namespace: "shop", name: `${name}-job-ledger`, labels: { [jobLabel.job]: name } };
+    configMaps.put({ metadata, data: { [ledgerKey]: JSON.stringify(ledger) } } as KubeObject);
+  }
+  const caches = { jetJobs: { byIndex: jetJobs.byIndex, reachedVersion: () => "1" }, configMaps };
+  expect(observeJetJobs(caches, {}, allowing, 0)).toMatchObject({ retainedJobIds: ["new", "old"] });
+});
+
 test("stops waiting for the first list after 30 seconds", () => {
-  const cache = { byIndex: () => [], reachedVersion: () => undefined };
+  const cache = {
+    jetJobs: { byIndex: () => [], reachedVersion: () => undefined },
+    configMaps: createStore<V1ConfigMap>(),
+  };
   const state = {};
   expect([5_000, 34_000, 35_000].map((elapsed) => observeJetJobs(cache, state, allowing, elapsed))).toEqual(
     [true, true, false].map((loading) => ({ known: false, loading })),

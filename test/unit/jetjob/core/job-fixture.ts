@@ -94,6 +94,7 @@ export const snapshot = (id: number) => ({
 export const canceled = { status: "FAILED", wasCanceled: true, details: undefined } as const;
 export const failed = (error: string) => ({ status: "SUSPENDED", error });
 export const deleted = { deletionTimestamp: new Date(start - 5_000).toISOString(), finalizers: [jobFinalizer] };
+export const discarded = { metadata: deleted, spec: { deletionPolicy: "Cancel" } } as const;
 export const unavailable = (kind: NonNullable<ClusterFacts["unavailable"]>["kind"]) => ({
   unavailable: { kind, detail: `the cluster is ${kind}` },
 });

@@ -69,6 +69,8 @@ export interface ClusterForJobs extends RestoreForJobs {
   readonly isCarryingOver?: boolean;
   /** Set while members are being added, removed or replaced. */
   readonly isChanging?: true;
+  /** Set if the engine's own persistence will restart the stopped cluster's jobs, so that the operator cannot keep one suspended. */
+  readonly restartsJobsByItself?: true;
   readonly lock: JobLock | undefined;
   /** Whether a loss from before the last stop is still unacknowledged. */
   readonly hasEarlierLoss?: boolean;
@@ -129,6 +131,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
     pendingVersion: changesMinorVersion ? version : undefined,
     ...(awaitsEmptyMembers(ledger) ? { isJoining: true } : ledger?.operation?.asSnapshots && { isCarryingOver: true }),
     ...(ledger?.changing && { isChanging: true }),
+    ...(ledger?.stopped?.lossless && !usesArchive({ cluster }) && { restartsJobsByItself: true }),
     lock: ledger?.jobLock,
     ...(ledger?.loss?.kind === "BeforeStop" && { hasEarlierLoss: true }),
     ...(ledger?.jobsOnHold && {

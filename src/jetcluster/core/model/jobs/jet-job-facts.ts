@@ -20,7 +20,8 @@ export interface JetJobFacts {
 }
 
 export type JetJobsFacts =
-  | { readonly known: true; readonly jobs: readonly JetJobFacts[] }
+  /** `retainedJobIds` has the jobs that deleted JetJobs have left for their successors. */
+  | { readonly known: true; readonly jobs: readonly JetJobFacts[]; readonly retainedJobIds?: readonly string[] }
   /**
    * `loading` is true for a short time after the operator has started. After that, the CRD or the permission to read
    * JetJobs is assumed to be missing.
@@ -31,7 +32,8 @@ export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
   return {
     name: metadata.name,
     uid: metadata.uid,
-    suspend: spec.suspend || (metadata.deletionTimestamp !== undefined && spec.deletionPolicy === "Retain"),
+    suspend:
+      spec.suspend || (metadata.deletionTimestamp !== undefined && (spec.deletionPolicy ?? "Retain") === "Retain"),
     deleting: metadata.deletionTimestamp !== undefined,
     jobId: status?.jobId,
     revisionJobIds: (status?.revisions ?? []).map(({ jobId }) => jobId),

@@ -27,8 +27,13 @@ export function managingJetJob(observation: Observation, id: string): JetJobFact
   return knownJetJobs(observation).find(({ jobId, revisionJobIds }) => jobId === id || revisionJobIds.includes(id));
 }
 
+/** Whether the job's JetJob was deleted, and has kept its state for the next one. */
+export function isRetainedJob({ jetJobs }: Observation, id: string): boolean {
+  return jetJobs?.known === true && jetJobs.retainedJobIds?.includes(id) === true;
+}
+
 export function isSuspendedByJetJob(observation: Observation, id: string): boolean {
-  return managingJetJob(observation, id)?.suspend === true;
+  return managingJetJob(observation, id)?.suspend ?? isRetainedJob(observation, id);
 }
 
 /**

@@ -3,7 +3,7 @@ import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { hasDamagedSnapshot, isRunningOrStarting, nameAndId } from "../../model/jobs/job-status-queries.ts";
-import { jobsWithoutDryRuns, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
+import { isRetainedJob, jobsWithoutDryRuns, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";
 import { areSnapshotsPatched } from "../../model/jobs/snapshot-patch.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -169,7 +169,8 @@ function statusProblem(job: JobFacts, context: ClusterContext): JobProblem | und
     case "NOT_RUNNING":
       return unhealthy(job.quorum ? `is not running (it needs ${job.quorum} members)` : "is not running");
     case "SUSPENDED":
-      if (!job.suspension) return undefined;
+      // The user has deleted a retained job. Only a damaged snapshot still matters, because it makes backups fail.
+      if (!job.suspension || (isRetainedJob(context, job.id) && !hasDamagedSnapshot(job))) return undefined;
       return unhealthy(
         `was suspended by the engine: ${withoutSecrets(job.suspension)}${unmanagedRemedy(job, context)}`,
         hasDamagedSnapshot(job),
@@ -181,13 +182,11 @@ function statusProblem(job: JobFacts, context: ClusterContext): JobProblem | und
   }
 }
 
-/** The cluster's planner does not read the ledgers of JetJobs, so it cannot tell a retained job from one submitted by hand. */
-function unmanagedRemedy({ name }: JobFacts, context: ClusterContext): string {
+function unmanagedRemedy({ id, name }: JobFacts, context: ClusterContext): string {
   if (!context.jetJobs?.known || knownJetJobs(context).some((jetJob) => jetJob.name === name)) return "";
-  return (
-    `. No JetJob resumes it. If kubectl jet retained list -n ${context.cluster.metadata.namespace} shows it, apply its JetJob again, ` +
-    "or discard it with kubectl jet retained delete; otherwise resume or cancel it with the engine's own tools"
-  );
+  return isRetainedJob(context, id)
+    ? `. Its JetJob was deleted. Apply that again, or discard the job with kubectl jet retained delete; see kubectl jet retained list -n ${context.cluster.metadata.namespace}`
+    : ". No JetJob resumes it, so resume or cancel it with the engine's own tools";
 }
 
 /** Replacing the master restarts all jobs, so it is not suggested while a slow snapshot may still complete. */

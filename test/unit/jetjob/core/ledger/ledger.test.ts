@@ -4,7 +4,7 @@ import { nextLedger, readJobLedger } from "../../../../../src/jetjob/core/ledger
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
-import { blockerOf, canceled, deleted, edit, jar, ledgerOf } from "../job-fixture.ts";
+import { blockerOf, canceled, discarded, edit, jar, ledgerOf } from "../job-fixture.ts";
 import { commands, settle } from "../run-planner.ts";
 import { copying, stable, submitting, upgraded, verifying } from "../situations.ts";
 
@@ -76,7 +76,7 @@ describe("after the ledger is deleted", () => {
     ],
     ["nothing is submitted between two jobs", submitting, ["wait StateLost"]],
     ["a job that is being verified is recognized", verifying, ["wait Verifying"]],
-    ["a deletion still cancels the job", edit(upgraded, { metadata: deleted }), ["Cancel", "Delete fraud.r2", "done"]],
+    ["a deletion still cancels the job", edit(upgraded, discarded), ["Cancel", "Delete fraud.r2", "done"]],
   ])("%s", (_, observation, expected) => expect(commands(withoutLedger(observation))).toEqual(expected));
 
   test("a copy that an outdated status shows as unfinished is kept if it is the only state", () => {

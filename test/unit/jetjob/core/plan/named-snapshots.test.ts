@@ -3,7 +3,7 @@ import { snapshotAnnotation } from "../../../../../src/api/jetjob/snapshot-reque
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
-import { deleted, edit, jar } from "../job-fixture.ts";
+import { deleted, discarded, edit, jar } from "../job-fixture.ts";
 import { commands, settle } from "../run-planner.ts";
 import { firstJobId, stable } from "../situations.ts";
 
@@ -32,7 +32,7 @@ test("keeps the copy through upgrades and the loss of the ledger", () => {
 
 test("deletes the copy on request, and with a canceled job", () => {
   expect(commands(copied, request("delete:monday"))).toEqual(["Delete fraud.monday", "done"]);
-  expect(commands(copied, { metadata: deleted })).toEqual(["Cancel", "Delete fraud.monday", "done"]);
+  expect(commands(copied, discarded)).toEqual(["Cancel", "Delete fraud.monday", "done"]);
 });
 
 test("deletes what a failed pod has left, and tries again only for a new request", () => {

@@ -8,6 +8,7 @@ import {
   canceled,
   created,
   deleted,
+  discarded,
   edit,
   failed,
   jar,
@@ -457,15 +458,10 @@ describe("a deletion", () => {
   const orphan = { metadata: deleted, spec: { deletionPolicy: "Orphan" } } as const;
   const stopped = { cluster: unavailable("Stopped") };
   testRows([
-    ["cancels the job and deletes its copies", upgraded, { metadata: deleted }, ["Cancel", "Delete fraud.r2", "done"]],
-    [
-      "cancels a job that has only just been submitted",
-      submitted,
-      { metadata: deleted },
-      ["Cancel", "Delete fraud.r2", "done"],
-    ],
-    ["does not cancel another job of the name", stable, { ...foreignJob, metadata: deleted }, ["done"]],
-    ["waits for a stopped cluster", stable, { ...stopped, metadata: deleted }, ["wait ClusterStopped"]],
+    ["cancels the job and deletes its copies", upgraded, discarded, ["Cancel", "Delete fraud.r2", "done"]],
+    ["cancels a job that has only just been submitted", submitted, discarded, ["Cancel", "Delete fraud.r2", "done"]],
+    ["does not cancel another job of the name", stable, { ...foreignJob, ...discarded }, ["done"]],
+    ["waits for a stopped cluster", stable, { ...stopped, ...discarded }, ["wait ClusterStopped"]],
     [
       "does not wait for a deleted cluster",
       stable,
@@ -478,10 +474,10 @@ describe("a deletion", () => {
   ]);
 
   test("waits for a submission that may still arrive", () => {
-    expect(nextStep(edit(sent, { metadata: deleted }))).toBe("wait Submitting");
+    expect(run(edit(sent, discarded)).slice(0, 2).map(nextStep)).toEqual(["WriteLedger", "wait Submitting"]);
   });
 
-  test.each(["Cancel", "Orphan"] as const)(
+  test.each(["Cancel", "Retain", "Orphan"] as const)(
     "with %s removes the finalizer at every step of a rollout",
     (deletionPolicy) => {
       for (const observation of [...run(edited), ...run(failing)]) {

@@ -7,6 +7,7 @@ import {
   canceled,
   created,
   deleted,
+  discarded,
   edit,
   jar,
   ledgerOf,
@@ -79,7 +80,7 @@ describe("a JetJob that is applied again", () => {
   });
 
   test("advises an adoption that keeps the state of a job without a stamp", () => {
-    const blocker = blockerOf(recreated(stable, unstamped, { spec: { upgrade: { mode: "FromScratch" } } }));
+    const blocker = blockerOf(settle(recreated(stable, unstamped, { spec: { upgrade: { mode: "FromScratch" } } })));
     expect(blocker.remedy).not.toContain("cancel");
     expect(blocker.command).toContain('"adopt":true,"upgrade":{"mode":"KeepState"}');
   });
@@ -148,7 +149,9 @@ describe("a stamp", () => {
 });
 
 test("keeps the job if the cluster is deleted right after the JetJob", () => {
-  const deleting = edit(stable, { metadata: { ...deleted, deletionTimestamp: new Date(stable.now).toISOString() } });
+  const deleting = edit(stable, discarded, {
+    metadata: { ...deleted, deletionTimestamp: new Date(stable.now).toISOString() },
+  });
   expect(commands(deleting, { seconds: 4 })).toEqual(["wait Canceling"]);
   expect(commands(deleting, { seconds: 4, cluster: unavailable("Deleting") })).toEqual(["done"]);
   expect(commands(deleting, { seconds: 5 })).toEqual(["Cancel", "done"]);

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { naming } from "../../../../naming.ts";
-import { blockerOf, type Change, deleted, edit, jar, ledgerOf, nextStep } from "../job-fixture.ts";
+import { blockerOf, type Change, discarded, edit, jar, ledgerOf, nextStep } from "../job-fixture.ts";
 import { commands, settle } from "../run-planner.ts";
 import { canceling, copying, edited, prepared, stable, upgraded } from "../situations.ts";
 
@@ -45,7 +45,7 @@ test.each<[string, JobObservation, string[]]>([
   ["before an upgrade", prepared, replacement],
   ["during the copy", copying, replacement],
   ["for a suspension", suspended, ["done"]],
-  ["for a deletion", edit(stable, { metadata: deleted }), ["Cancel", "done"]],
+  ["for a deletion", edit(settle(stable, { spec: discarded.spec }), discarded), ["Cancel", "done"]],
 ])("ends a hanging job %s", (_, observation, expected) => {
   expect(nextStep(edit(observation, hanging))).toBe("CreateHelper SuspendingForcefully");
   const waiting = settle(observation, hanging);

@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { connectorWarning } from "../../../../../src/jetjob/core/status/connector-warnings.ts";
-import { type Change, created, deleted, edit, failed, jar, ledgerOf } from "../job-fixture.ts";
+import { type Change, created, deleted, discarded, edit, failed, jar, ledgerOf } from "../job-fixture.ts";
 import { run, runUntil, settle } from "../run-planner.ts";
 import { engineUpgrade, failing, prepared } from "../situations.ts";
 
@@ -22,7 +22,7 @@ describe("a job with an XA sink", () => {
     ["rolled back after a failure", verifying, { job: failed("boom") }],
     ["rolled back at its deadline", verifying, { seconds: 700 }],
     ["replaced after a failure", stable, { job: failed("boom"), spec: { jar: jar(3) } }],
-    ["deleted while it runs", stable, { metadata: deleted }],
+    ["deleted while it runs", stable, discarded],
     [
       "orphaned after a failure",
       stable,
@@ -37,7 +37,7 @@ describe("a job with an XA sink", () => {
     ["upgraded", { spec: { jar: jar(3) } }],
     ["suspended", { spec: { suspend: true } }],
     ["about to be resumed after a failure", { job: failed("boom") }],
-    ["deleted after a final snapshot", { metadata: deleted, job: { status: "SUSPENDED" } }],
+    ["deleted after a final snapshot", { ...discarded, job: { status: "SUSPENDED" } }],
     ["carried over to another engine version", engineUpgrade],
   ])("is not reported when it is %s", (_, change) => {
     expect(warnings(stable, change)).toEqual([]);
