@@ -138,7 +138,9 @@ export function checkJetJobs(jobs: readonly JetJob[]): Finding {
       ? []
       : [`${job.metadata.name} is not ready.`]),
     ...(job.spec.deletionPolicy === "Cancel"
-      ? [`Deleting ${job.metadata.name} would delete its state. Set its spec.deletionPolicy to Retain.`]
+      ? [
+          `Deleting ${job.metadata.name} would delete its state, because its spec.deletionPolicy is Cancel. Remove that field.`,
+        ]
       : []),
   ]);
   // A warning fails nothing, because only the job's author can tell whether it matters.

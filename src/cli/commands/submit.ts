@@ -12,7 +12,6 @@ import { objectTitle, readCluster } from "../fetch-clusters.ts";
 import { requireClusterAccepts } from "../submit/check-cluster.ts";
 import { parseGuarantee } from "../submit/convert-sql-script.ts";
 import { followRollout } from "../submit/follow-rollout.ts";
-import { describeMissingProtections, readProtections } from "../submit/missing-protections.ts";
 import { previewOffline, previewOnServer } from "../submit/preview-submissions.ts";
 import { readSubmissions, type Submission } from "../submit/read-submissions.ts";
 import { countWarnings, describeState, describeUntestedUpgrade, newWarnings } from "../submit/summarize-rollout.ts";
@@ -36,8 +35,15 @@ const options = {
   "deletion-policy": {
     type: "string",
     value: "POLICY",
-    description: "Cancel, Retain or Orphan; default: unchanged, or Cancel",
+    description: "Retain, Cancel or Orphan; default: unchanged, or Retain for a job with state",
   },
+  secret: {
+    type: "string",
+    multiple: true,
+    value: "VARIABLE=SECRET/KEY",
+    description: "sets a variable of the SQL or of main from a Secret",
+  },
+  "allow-passwords": { type: "boolean", description: "store SQL that seems to contain a password" },
   "dry-run": {
     type: "boolean",
     modes: ["client", "server"],
@@ -62,8 +68,8 @@ Exits with code 1 if the revision is refused or rolled back.`,
   options,
   examples: [
     "kubectl jet submit orders target/fraud-1.4.jar -- --threshold 0.9",
-    "kubectl jet submit orders fraud.jar --guarantee=ExactlyOnce --split-brain-protection",
     "kubectl jet submit orders totals.sql",
+    "kubectl jet submit orders totals.sql --secret PASSWORD=kafka-login/password",
     "kubectl jet submit orders totals.sql --dry-run -o yaml",
   ],
   accepts: {},
@@ -80,14 +86,16 @@ Exits with code 1 if the revision is refused or rolled back.`,
     const cluster = parseClusterName(word);
     const policy = parseDeletionPolicy(optionValues["deletion-policy"]);
     const config = parseJobConfig(optionValues);
+    const pod = parseSecrets(optionValues.secret ?? []);
+    const passwords = optionValues["allow-passwords"] ? "Allow" : "Refuse";
     const target = optionValues as Target;
     const { submissions: read, notes } = await readSubmissions(
-      { cluster, path, name, mainClass, args, sqlCommand: () => sqlCommand(call, cluster) },
+      { cluster, path, name, mainClass, args, passwords, sqlCommand: () => sqlCommand(call, cluster) },
       terminal,
     );
     const submissions = read.map((each) => ({
       ...each,
-      spec: { ...each.spec, ...policy, ...(config && { config: { ...each.spec.config, ...config } }) },
+      spec: { ...each.spec, ...policy, ...pod, ...(config && { config: { ...each.spec.config, ...config } }) },
     }));
     for (const note of notes) terminal.printError(`${printableText(note)}\n`);
     if (optionValues["dry-run"]) {
@@ -111,6 +119,20 @@ function parseDeletionPolicy(given: string | undefined): Pick<Submission["spec"]
   const deletionPolicy = specSchema.shape.deletionPolicy.safeParse(given).data;
   if (!deletionPolicy) throw new UsageError(`invalid --deletion-policy "${given}": expected Cancel, Retain or Orphan`);
   return { deletionPolicy };
+}
+
+/** The error does not repeat the value, which may be a password that was passed by mistake. */
+function parseSecrets(values: readonly string[]): Pick<Submission["spec"], "pod"> {
+  if (values.length === 0) return {};
+  const env = values.map((value) => {
+    const [, name, secret, key] = /^([^=]+)=([^/]+)\/(.+)$/.exec(value) ?? [];
+    return { name, valueFrom: { secretKeyRef: { name: secret, key } } };
+  });
+  const pod = specSchema.shape.pod.safeParse({ env }).data;
+  if (pod && new Set(env.map(({ name }) => name)).size === env.length) return { pod };
+  throw new UsageError(
+    "invalid --secret: expected VARIABLE=SECRET/KEY, such as PASSWORD=kafka-login/password, and each variable only once",
+  );
 }
 
 function sqlCommand(call: Invocation<typeof options>, cluster: string): string {
@@ -157,10 +179,9 @@ async function deploy(
     if (jar) await uploadJar(session, terminal, { cluster, jetJob: name, jar });
     const warnings = await countWarnings(session, name);
     const written = await writeJetJob(session, submission, now);
-    if (written.warning) terminal.printError(`Warning: ${written.warning}\n`);
+    if (written.note) terminal.printError(`${written.note}\n`);
     await report(`${objectTitle(written.job)} ${written.action}\n`);
     if (optionValues["no-wait"]) {
-      terminal.printError(describeMissingProtections(written.job, {}));
       jobs.push(written.job);
       continue;
     }
@@ -169,9 +190,6 @@ async function deploy(
     for (const warning of new Set([...(await newWarnings(session, name, warnings)), ...lasting]))
       terminal.printError(`${printableText(warning)}\n`);
     const result = await rollout;
-    // A batch job, which needs no protection, has usually completed by now.
-    if (jar && result.status?.phase === "Stable")
-      terminal.printError(describeMissingProtections(result, await readProtections(session, result)));
     const summary = [describeUntestedUpgrade(written.job, result), describeState(written.job, result)];
     for (const line of [findCondition(result, "Ready")?.message, ...summary])
       if (line !== undefined) await report(`${printableText(line)}\n`);

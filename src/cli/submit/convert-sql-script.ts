@@ -3,8 +3,9 @@
 import type { JetJobSpec } from "../../api/jetjob/jet-job.ts";
 import { UsageError } from "../errors.ts";
 import { type SqlStatement, unquote } from "../sql/split-sql-statements.ts";
-import type { DataChange, Definition } from "./describe-data-changes.ts";
-import { describePasswords } from "./find-passwords.ts";
+import type { DataChange } from "./describe-data-changes.ts";
+import { hasPassword } from "./find-passwords.ts";
+import { type Definition, usedDefinitions } from "./used-definitions.ts";
 
 /** Marks a `startFrom` that comes from a script. */
 export const scriptToken = "initialSnapshotName";
@@ -16,6 +17,10 @@ interface SqlJob {
   readonly name: string | undefined;
   readonly isUpgrade?: true;
   readonly spec: Settings & Pick<JetJobSpec, "sql">;
+  /** The statements that the spec contains. */
+  readonly stored: readonly SqlStatement[];
+  /** The same program with the unused definitions above it, unless one of those has a password. */
+  readonly equivalentSql: JetJobSpec["sql"] | undefined;
 }
 
 const maxStatements = 500;
@@ -28,7 +33,7 @@ const dataPattern = /^((INSERT|SINK) INTO|UPDATE|DELETE FROM|CREATE INDEX) /;
 const queryPattern = /^(SELECT|SHOW|EXPLAIN|WITH) /;
 
 /**
- * Returns a job for each `CREATE JOB`, or for the only `INSERT` or `SINK`, with the definitions above it. A JetJob
+ * Returns a job for each `CREATE JOB`, or for the only `INSERT` or `SINK`, with the definitions that it uses. A JetJob
  * repeats its statements before each submission, so those that change data are returned separately.
  * @throws UsageError for any other statement that a JetJob cannot repeat
  */
@@ -46,20 +51,24 @@ export function convertSqlScript(source: string, statements: readonly SqlStateme
     const where = `${source}, line ${statement.line}`;
     const created = heads[index];
     const dropped = matchHead(statement, dropPattern);
-    const mappings = definitions.map(({ text }) => text);
     requireSingleStatement(where, statement);
-    if (created?.kind === "JOB") jobs.push(convertJob(where, created.rest, mappings));
+    if (created?.kind === "JOB") jobs.push(convertJob(where, created.rest, definitions));
     else if (created) definitions.push(toDefinition(created.kind, created.rest));
-    else if (index === lastJob) jobs.push({ name: undefined, spec: { sql: sqlSpec(mappings, statement) } });
+    else if (index === lastJob) jobs.push(toJob(statement, definitions));
     else if (matchHead(statement, dataPattern))
       dataChanges.push({ statement, definitions: [...definitions], jobsAbove: jobs.length });
     else if (matchHead(statement, queryPattern))
       notes.push(`${where}: the query is skipped; run it with kubectl jet sql`);
     else if (!dropped || (createdAt.get(dropped.object) ?? -1) < index) throw unsupportedStatement(source, statement);
-    if (created && index > lastJob) notes.push(`${where}: the definition is skipped, because no job follows it`);
   }
-  notes.push(...describeKeptState(source, statements, jobs), ...describePasswords(source, statements));
-  return { jobs: jobs.map((job) => asUpgrade(job, statements)), notes, dataChanges };
+  const stored = new Set(jobs.flatMap((job) => job.stored));
+  for (const { line } of definitions.filter((each) => !stored.has(each)))
+    notes.push(
+      `${source}, line ${line}: the definition is skipped, because no job uses it; run it with kubectl jet sql`,
+    );
+  notes.push(...describeKeptState(source, statements, jobs));
+  const passwordLines = [...new Set([...stored].filter(hasPassword).map(({ line }) => line))].sort((a, b) => a - b);
+  return { jobs: jobs.map((job) => asUpgrade(job, statements)), notes, dataChanges, passwordLines };
 }
 
 /** Without a `CREATE JOB`, an insertion that reads a table is more likely to be the job than one that lists values. */
@@ -123,8 +132,19 @@ function toDefinition(kind: string | undefined, rest: SqlStatement): Definition 
   return { ...rest, name: unquote(name?.text ?? ""), text: `CREATE OR REPLACE ${kind} ${rest.text}` };
 }
 
-function sqlSpec(mappings: readonly string[], { text }: SqlStatement) {
-  return { ...(mappings.length > 0 && { mappings: [...mappings] }), statement: text };
+function toJob(statement: SqlStatement, definitions: readonly Definition[]): SqlJob {
+  const used = usedDefinitions(statement, definitions);
+  const hasUnusedPassword = definitions.some((each) => !used.includes(each) && hasPassword(each));
+  return {
+    name: undefined,
+    spec: { sql: sqlSpec(used, statement) },
+    stored: [...used, statement],
+    equivalentSql: hasUnusedPassword ? undefined : sqlSpec(definitions, statement),
+  };
+}
+
+function sqlSpec(definitions: readonly Definition[], { text }: SqlStatement) {
+  return { ...(definitions.length > 0 && { mappings: definitions.map((each) => each.text) }), statement: text };
 }
 
 /** Matches the first words in upper case, and returns what follows them. */
@@ -146,7 +166,7 @@ function withoutTokens({ text, line, tokens }: SqlStatement, count: number): Sql
 }
 
 /** @param job the statement from the job's name onward */
-function convertJob(where: string, job: SqlStatement, mappings: readonly string[]): SqlJob {
+function convertJob(where: string, job: SqlStatement, definitions: readonly Definition[]): SqlJob {
   const [name = "", ...words] = job.tokens.map(({ text }) => text);
   const bodyAt = words.findIndex((word) => /^(INSERT|SINK)$/i.test(word));
   const header = words.slice(0, bodyAt);
@@ -163,7 +183,8 @@ function convertJob(where: string, job: SqlStatement, mappings: readonly string[
     if (config) settings.config = { ...settings.config, ...config };
     if (startFrom) settings.startFrom = startFrom;
   }
-  return { name: unquote(name), spec: { sql: sqlSpec(mappings, withoutTokens(job, bodyAt + 1)), ...settings } };
+  const body = toJob(withoutTokens(job, bodyAt + 1), definitions);
+  return { ...body, name: unquote(name), spec: { ...body.spec, ...settings } };
 }
 
 interface JobOption {

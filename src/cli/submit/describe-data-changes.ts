@@ -3,11 +3,7 @@
 import { printableLine } from "../../terminal/escape-control-characters.ts";
 import { type SqlStatement, unquote } from "../sql/split-sql-statements.ts";
 import { hasPassword } from "./find-passwords.ts";
-
-/** A mapping, view, type or data connection, whose text can be run repeatedly. */
-export interface Definition extends SqlStatement {
-  readonly name: string;
-}
+import { type Definition, usedDefinitions } from "./used-definitions.ts";
 
 export interface DataChange {
   readonly statement: SqlStatement;
@@ -39,7 +35,11 @@ export function describeDataChanges(changes: readonly DataChange[], jobCount: nu
 }
 
 function describeRun(changes: readonly DataChange[], sqlCommand: string): string {
-  const statements = [...new Set(changes.flatMap(withNeededDefinitions))];
+  const statements = [
+    ...new Set(
+      changes.flatMap(({ statement, definitions }) => [...usedDefinitions(statement, definitions), statement]),
+    ),
+  ];
   const script = statements.map(({ text }) => `${text};`).join("\n");
   // Only a JetJob fills in variables.
   const hasVariables = script.includes("${");
@@ -57,20 +57,6 @@ function mayHaveSecret(statement: SqlStatement): boolean {
   const { tokens } = statement;
   const options = tokens.filter(({ text }, at) => text.startsWith("'") && tokens[at + 1]?.text === "=");
   return hasPassword(statement) || options.some(({ text }) => !publicOption.test(unquote(text)));
-}
-
-const namesIn = ({ tokens }: SqlStatement) =>
-  tokens.filter(({ text }) => !text.startsWith("'")).map(({ text }) => unquote(text));
-
-function withNeededDefinitions({ statement, definitions }: DataChange): SqlStatement[] {
-  const needed = [statement];
-  const words = new Set(namesIn(statement));
-  for (const definition of definitions.toReversed()) {
-    if (!words.has(definition.name)) continue;
-    needed.unshift(definition);
-    for (const name of namesIn(definition)) words.add(name);
-  }
-  return needed;
 }
 
 function formatLines(statements: readonly SqlStatement[]): string {

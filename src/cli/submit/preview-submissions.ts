@@ -31,8 +31,8 @@ export async function previewOnServer(
   const previews: Preview[] = [];
   for (const submission of submissions) {
     requireClusterAccepts(session, cluster, submission);
-    const { job, warning } = await checkWrite(session, submission);
-    const notes = [...(warning ? [`Warning: ${warning}`] : []), ...describeNeededSnapshot(submission, job.spec)];
+    const { job, note } = await checkWrite(session, submission);
+    const notes = [...(note ? [note] : []), ...describeNeededSnapshot(submission, job.spec)];
     previews.push(preview({ ...submission, spec: job.spec }, session.namespace, notes));
   }
   return previews;

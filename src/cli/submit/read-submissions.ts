@@ -12,14 +12,16 @@ import { readSqlFile } from "../sql/split-sql-statements.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
 import { convertSqlScript, unsupportedStatement } from "./convert-sql-script.ts";
 import { describeDataChanges } from "./describe-data-changes.ts";
+import { passwordRefusal } from "./find-passwords.ts";
 import { type JarFile, manifestMainClass, readJarFile } from "./read-jar-file.ts";
 
 export interface Submission {
   readonly name: string;
   /** The name that the job would have if the file ran in the SQL shell. */
   readonly sqlName?: string | undefined;
-  readonly spec: Pick<JetJobSpec, "cluster" | "jar" | "sql" | "config" | "startFrom"> &
-    Partial<Pick<JetJobSpec, "deletionPolicy">>;
+  readonly spec: Pick<JetJobSpec, "cluster" | "jar" | "sql" | "config" | "pod" | "startFrom" | "deletionPolicy">;
+  /** A JetJob that has this SQL keeps it, so that submitting an unchanged script restarts nothing. */
+  readonly equivalentSql?: JetJobSpec["sql"] | undefined;
   /** Set if `startFrom` names the job's own last state, which an existing JetJob keeps without it. */
   readonly isUpgrade?: true | undefined;
   readonly jar?: JarFile;
@@ -34,6 +36,7 @@ interface Request {
   readonly name: string | undefined;
   readonly mainClass: string | undefined;
   readonly args: readonly string[];
+  readonly passwords: "Refuse" | "Allow";
   /** Returns `kubectl jet sql` for the same cluster. */
   sqlCommand(): string;
 }
@@ -103,13 +106,15 @@ async function fromSql(request: Request, terminal: Terminal): Promise<Submission
   if (mainClass !== undefined || args.length > 0)
     throw new UsageError("--class and ARGUMENTS apply only to a JAR, and not to SQL");
   const { source, statements } = await readSqlFile(path, terminal);
-  const { jobs, notes, dataChanges } = convertSqlScript(source, statements);
+  const { jobs, notes, dataChanges, passwordLines } = convertSqlScript(source, statements);
   if (dataChanges[0]) {
     terminal.printError(describeDataChanges(dataChanges, jobs.length, request.sqlCommand()));
     throw unsupportedStatement(source, dataChanges[0].statement);
   }
-  const submissions = jobs.map(({ name, spec, isUpgrade }) => ({
+  if (passwordLines.length > 0 && request.passwords === "Refuse") throw passwordRefusal(source, passwordLines);
+  const submissions = jobs.map(({ name, spec, isUpgrade, equivalentSql }) => ({
     isUpgrade,
+    equivalentSql,
     name: jobName(request, name ?? parse(path).name),
     sqlName: request.name === undefined ? name : undefined,
     spec: { cluster, ...spec },

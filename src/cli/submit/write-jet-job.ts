@@ -2,7 +2,7 @@
 
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
-import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import type { JetJob, JetJobSpec } from "../../api/jetjob/jet-job.ts";
 import { jetJobResource, jobChildNames } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { ledgerKey, readJobLedger } from "../../jetjob/core/ledger/ledger.ts";
 import type { JsonPatchOperation } from "../../kube/client/client.ts";
@@ -21,7 +21,7 @@ import { manifestOf, type Submission, withOwnState } from "./read-submissions.ts
 export interface WrittenJob {
   readonly job: JetJob;
   readonly action: "created" | "configured" | "restarted" | "unchanged";
-  readonly warning?: string;
+  readonly note?: string;
 }
 
 const write = { fieldManager: "kubectl-jet", fieldValidation: "Strict" } as const;
@@ -74,21 +74,23 @@ export async function writeJetJob(session: Session, submission: Submission, now:
   return { job: object, action };
 }
 
-/** With the default policy, the next deletion would drop the state that an earlier JetJob has retained. */
+/** A user who may not read ConfigMaps can still submit, and the operator finds the retained state by itself. */
 async function adoptRetainedState(
-  { client, namespace }: Session,
+  session: Session,
   submission: Submission,
-): Promise<{ readonly adopted: Submission; readonly warning?: string }> {
-  const ref = { resource: resources.configMaps, namespace, name: jobChildNames(submission.name).ledger };
+): Promise<{ readonly adopted: Submission; readonly note?: string }> {
+  const { client, namespace } = session;
+  const { name } = submission;
+  const ref = { resource: resources.configMaps, namespace, name: jobChildNames(name).ledger };
   try {
     const reading = readJobLedger((await getIfExists(client.get<V1ConfigMap>(ref)))?.data?.[ledgerKey]);
     if (reading.kind !== "ledger" || reading.ledger.retainedIn !== submission.spec.cluster)
       return { adopted: submission };
-    return { adopted: withOwnState({ ...submission, spec: { deletionPolicy: "Retain", ...submission.spec } }) };
+    const note = `The JetJob ${name} continues with the state that a deleted JetJob of this name has kept.`;
+    return { adopted: withOwnState(submission), note };
   } catch (error) {
     if (!(error instanceof ForbiddenError)) throw error;
-    const warning = `you may not get the ConfigMap ${ref.name}, so an earlier deletion policy is not kept; pass --deletion-policy`;
-    return { adopted: submission, ...(!submission.spec.deletionPolicy && { warning }) };
+    return { adopted: submission };
   }
 }
 
@@ -113,6 +115,12 @@ function withdrawsSnapshot({ spec, status }: JetJob, submission: Submission): bo
   return isMissing && spec.startFrom?.token === scriptToken && !submission.spec.startFrom;
 }
 
+/** A variable keeps its position, so that repeating the command changes nothing. */
+function withVariables(pod: JetJobSpec["pod"], env: NonNullable<JetJobSpec["pod"]>["env"]): JetJobSpec["pod"] {
+  if (!env) return pod;
+  return { ...pod, env: [...new Map([...(pod?.env ?? []), ...env].map((each) => [each.name, each])).values()] };
+}
+
 function specPatch(job: JetJob, submission: Submission): JsonPatchOperation[] {
   const { spec } = submission;
   requireSameProgram(job, submission);
@@ -124,14 +132,15 @@ function specPatch(job: JetJob, submission: Submission): JsonPatchOperation[] {
   }
   const wanted = {
     jar: spec.jar,
-    sql: spec.sql,
+    sql: spec.sql && sameJson(job.spec.sql, submission.equivalentSql ?? spec.sql) ? job.spec.sql : spec.sql,
+    pod: withVariables(job.spec.pod, spec.pod?.env),
     deletionPolicy: spec.deletionPolicy ?? job.spec.deletionPolicy,
     config: spec.config ? { ...job.spec.config, ...spec.config } : job.spec.config,
     startFrom:
       (submission.isUpgrade && job.spec.upgrade.mode === "KeepState" ? undefined : spec.startFrom) ??
       (withdrawsSnapshot(job, submission) ? undefined : job.spec.startFrom),
   };
-  return (["jar", "sql", "config", "startFrom", "deletionPolicy"] as const)
+  return (["jar", "sql", "pod", "config", "startFrom", "deletionPolicy"] as const)
     .filter((field) => !sameJson(job.spec[field], wanted[field]))
     .map((field) =>
       wanted[field]

@@ -173,14 +173,17 @@ test("does not trust an outdated status", async () => {
 });
 
 test("checks the other items without the permission to create pods", async () => {
-  api.objects["jetjobs"] = [jetJob("settlement", {}, { cluster: "payments" }), jetJob("of-another-cluster")];
+  api.objects["jetjobs"] = [
+    jetJob("settlement", {}, { cluster: "payments", deletionPolicy: "Cancel" }),
+    jetJob("of-another-cluster"),
+  ];
   api.instead = ({ method }, response) => {
     if (method === "POST") sendError(response, 403, "Forbidden", "pods is forbidden");
     return method === "POST";
   };
   expect(await check({})).toEqual([
     expect.stringMatching(/^network Unknown.*pods is forbidden/),
-    expect.stringMatching(/^jetjobs Failed.*settlement[^.]*\. Set its \S+ to Retain.$/),
+    expect.stringMatching(/^jetjobs Failed.*settlement.*deletionPolicy is Cancel. Remove that field.$/),
   ]);
 });
 

@@ -1,13 +1,8 @@
 import { execFileSync } from "node:child_process";
-import { KubeConfig } from "@kubernetes/client-node";
-import { afterAll, describe, expect, onTestFinished, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { parse } from "yaml";
-import { openSession } from "../../../../src/cli/api-server-session.ts";
-import { describeMissingProtections, readProtections } from "../../../../src/cli/submit/missing-protections.ts";
 import { naming } from "../../../naming.ts";
-import { cluster } from "../cluster-fixture.ts";
 import { apiServer } from "../fake-api-server.ts";
-import { jetJob, jobId, ledgerConfigMap } from "../jetjob/job-fixture.ts";
 
 const api = await apiServer();
 afterAll(() => api.stop());
@@ -35,30 +30,6 @@ describe("the guarantee and the split-brain protection", () => {
 
   test("accept only valid values", async () => {
     expect(await submit(job, "--guarantee=twice")).toMatchObject({ code: 2, errors: naming("twice", "AtLeastOnce") });
-  });
-
-  test.each([
-    ["a minimal JAR", false, {}, /^Warning: .*--guarantee=ExactlyOnce.*\nWarning: .*--split-brain-protection.*\n$/],
-    ["a JAR that sets both", true, {}, /^$/],
-    ["a JAR whose settings cannot be read", undefined, {}, /^(Note: .*JobConfig.*\n){2}$/],
-    [
-      "a spec that turns both off",
-      false,
-      { config: { processingGuarantee: "None", splitBrainProtection: false } },
-      /^$/,
-    ],
-    ["SQL", undefined, { sql: { statement: sink } }, /^$/],
-  ])("of %s are reported only if they may be missing by mistake", async (_, isSet, spec, expected) => {
-    const fraud = jetJob("fraud", {}, spec);
-    const revision = { number: 4, hash: "", takesSnapshots: isSet };
-    const jobs = isSet === undefined ? [] : [{ id: jobId, status: "RUNNING", protected: isSet }];
-    api.objects["configmaps"] = isSet === undefined ? [] : [ledgerConfigMap(fraud, { job: { id: jobId, revision } })];
-    api.objects["jetclusters"] = [cluster("orders", { jobs })];
-    const config = new KubeConfig();
-    config.loadFromFile(api.kubeconfig);
-    const session = openSession(config, { namespace: "shop" });
-    onTestFinished(() => session.close());
-    expect(describeMissingProtections(fraud, await readProtections(session, fraud))).toMatch(expected);
   });
 });
 

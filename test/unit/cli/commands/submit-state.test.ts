@@ -83,19 +83,45 @@ test("--deletion-policy changes an existing JetJob, and accepts only a policy", 
   expect(storedSpec()).toMatchObject({ deletionPolicy: "Retain" });
 });
 
-test.each([
-  [[], "Retain"],
-  [["--deletion-policy=Cancel"], "Cancel"],
-])("a JetJob that takes over retained state with %j has the policy %s", async (flags, deletionPolicy) => {
+test("says that a new JetJob continues with retained state", async () => {
   api.objects["configmaps"] = [ledgerConfigMap(jetJob("totals"), { retainedIn: "orders" })];
-  await submit(...flags);
-  expect(storedSpec()).toEqual({ ...upgrade, deletionPolicy });
+  expect((await submit()).errors).toContain("continues with the state");
+  expect(storedSpec()).toEqual(upgrade);
 });
 
-test("warns a user who may not look for retained state", async () => {
+test("submits for a user who may not look for retained state", async () => {
   api.instead = ({ url = "" }, response) => {
     if (url.includes("configmaps")) sendError(response, 403, "Forbidden", "forbidden");
     return url.includes("configmaps");
   };
-  expect(await submit()).toMatchObject({ code: 0, errors: naming("--deletion-policy") });
+  expect(await submit()).toMatchObject({ code: 0, errors: "" });
+});
+
+test.each([
+  ["TYPE IMap", "unchanged"],
+  ["TYPE JDBC OPTIONS ('password' = 'hunter2')", "configured"],
+])("a JetJob that has the script's unused definition with %s is %s", async (rest, action) => {
+  const mappings = [`CREATE OR REPLACE MAPPING unused ${rest}`];
+  api.objects["jetjobs"] = [jetJob("totals", {}, { sql: { mappings, statement } })];
+  api.input = `${mappings[0]}; CREATE JOB totals AS ${statement}`;
+  expect((await submit()).printed).toContain(action);
+  expect(JSON.stringify(storedSpec())).not.toContain("hunter2");
+});
+
+test("--secret sets its variables, and keeps the others", async () => {
+  const env = [
+    { name: "PASSWORD", value: "old" },
+    { name: "USER", value: "me" },
+  ];
+  api.objects["jetjobs"] = [jetJob("totals", {}, { pod: { env } })];
+  await submit("--secret", "PASSWORD=login/password");
+  const secretKeyRef = { name: "login", key: "password" };
+  expect(storedSpec()).toMatchObject({ pod: { env: [{ name: "PASSWORD", valueFrom: { secretKeyRef } }, env[1]] } });
+  expect((await submit("--secret", "PASSWORD=login/password")).printed).toContain("unchanged");
+});
+
+test.each([["A=hunter2"], ["1=a/hunter2"], ["A=a/hunter2", "A=b/c"]])("--secret refuses %s", async (...values) => {
+  const { code, errors } = await submit(...values.map((value) => `--secret=${value}`));
+  expect([code, errors]).toEqual([2, naming("VARIABLE=SECRET/KEY")]);
+  expect(errors).not.toContain("hunter2");
 });

@@ -124,14 +124,17 @@ describe("an SQL script", () => {
     const script = `\ufeffDROP JOB IF EXISTS "First_Job"; drop mapping a;\r
 create external mapping if not exists a TYPE IMap; -- a comment; with a semicolon
 CREATE JOB IF NOT EXISTS "First_Job" OPTIONS ('processingGuarantee' = 'atLeastOnce', 'snapshotIntervalMillis' = '5000') AS ${sink};
-CREATE VIEW v AS SELECT 1; CREATE JOB second OPTIONS ('initialSnapshotName' = 'it''s') ${sink};
+CREATE VIEW v AS SELECT 1; CREATE JOB second OPTIONS ('initialSnapshotName' = 'it''s') ${sink}, v;
 SHOW JOBS`;
     const { printed, errors } = await submit("a.SQL", script, "--dry-run", "-o=json");
     const mappings = ["CREATE OR REPLACE MAPPING a TYPE IMap", "CREATE OR REPLACE VIEW v AS SELECT 1"];
     const config = { processingGuarantee: "AtLeastOnce", snapshotIntervalSeconds: 5 };
     expect(JSON.parse(printed).items).toMatchObject([
       { metadata: { name: "first-job" }, spec: { sql: { mappings: mappings.slice(0, 1), statement: sink }, config } },
-      { metadata: { name: "second" }, spec: { sql: { mappings, statement: sink }, startFrom: { snapshot: "it's" } } },
+      {
+        metadata: { name: "second" },
+        spec: { sql: { mappings, statement: `${sink}, v` }, startFrom: { snapshot: "it's" } },
+      },
     ]);
     expect(errors).toContain("line 5: the query is skipped");
   });
@@ -154,7 +157,7 @@ SHOW JOBS`;
     [`CREATE JOB j OPTIONS ('snapshotIntervalMillis' = '500') AS ${sink}`, "a multiple of 1000"],
     [`CREATE JOB a_b AS ${sink}; CREATE JOB "a-b" AS ${sink}`, "two jobs would have the name a-b"],
     [`CREATE JOB "größe" AS ${sink}`, "pass --name"],
-    [`${"CREATE VIEW v AS SELECT 1;".repeat(33)}${sink}`, "spec.sql.mappings"],
+    [`${"CREATE VIEW a AS SELECT 1;".repeat(33)}${sink}`, "spec.sql.mappings"],
     ["SHOW JOBS;".repeat(501), "the limit is 500"],
   ])("is refused with the reason: case %#", async (script, message) => {
     expect(await submit("a.sql", script)).toMatchObject({ code: 2, errors: expect.stringContaining(message) });
@@ -176,17 +179,47 @@ SHOW JOBS`;
     [`'sasl.jaas.config' = 'Login required password="&hunter2";'`, 1],
     [`'sasl.jaas.config' = 'Login required password="\${PASSWORD}";'`, 0],
     [`'password' = '\${PASSWORD}'`, 0],
-  ])("with the option %s gets %i warnings", (option, count) => {
-    const { notes } = convert(`CREATE MAPPING a TYPE Kafka OPTIONS (${option}); ${sink}`);
-    expect(notes).toHaveLength(count);
-    expect(notes.join()).not.toContain("hunter2");
+    ["'fs.azure.account.key.shop.blob.core.windows.net' = 'hunter2'", 1],
+  ])("with the option %s has %i passwords", (option, count) => {
+    expect(convert(`CREATE MAPPING a TYPE Kafka OPTIONS (${option}); ${sink}`).passwordLines).toHaveLength(count);
+  });
+
+  test.each([
+    [`${sink} WHERE note = 'password=x' OR secret = 'no' OR kind IN ('password', 'pin')`, 0],
+    ["SINK INTO b SELECT * FROM TABLE(csv_file('s3a://me:hunter2@files'))", 1],
+    ["SINK INTO b SELECT * FROM TABLE(csv_file('s3a://files', options => MAP['fs.s3a.secret.key', 'hunter2']))", 1],
+  ])("with the job %s has %i passwords", (script, count) => {
+    expect(convert(script).passwordLines).toHaveLength(count);
+  });
+
+  test("with a password is refused, unless the user allows it", async () => {
+    const script = `CREATE DATA CONNECTION db TYPE JDBC OPTIONS ('password' = 'hunter2');
+CREATE MAPPING a DATA CONNECTION db; ${sink}`;
+    for (const flags of [[], ["--dry-run"]]) {
+      const result = await submit("a.sql", script, ...flags);
+      expect(result).toMatchObject({ code: 2, errors: expect.stringMatching(/line 1: .*--secret.*--allow-passwords/) });
+      expect(JSON.stringify(result)).not.toContain("hunter2");
+    }
+    expect(api.requests).toEqual([]);
+    expect((await submit("a.sql", script, "--dry-run", "--allow-passwords")).printed).toContain("hunter2");
+  });
+
+  test("gives each job only the definitions that it uses, directly or through others", () => {
+    const { jobs, notes, passwordLines } = convert(`CREATE TYPE early (next late); CREATE TYPE late; CREATE TYPE named;
+CREATE DATA CONNECTION used TYPE JDBC; CREATE MAPPING public."m" (first early) DATA CONNECTION used OPTIONS ('t' = 'named');
+CREATE DATA CONNECTION other TYPE JDBC OPTIONS ('password' = 'hunter2');
+CREATE VIEW a AS SELECT * FROM m; CREATE MAPPING c TYPE IMap;
+CREATE JOB first AS ${sink} WHERE x = 'other'; CREATE JOB second AS SINK INTO c VALUES (1, 1)`);
+    const names = jobs.map(({ spec }) => spec.sql?.mappings?.map((text) => /[a-z]\S*/.exec(text)?.[0]).join(" "));
+    expect(names).toEqual(['early late named used public."m" a', "c"]);
+    expect([notes, passwordLines]).toEqual([[expect.stringContaining("line 3: the definition is skipped")], []]);
   });
 
   test("keeps any literal, whatever separates the words", () => {
     const gaps = fc.constantFrom(" ", "\n\t", "/* SINK ; */", " -- AS '\n");
     const property = fc.property(fc.string({ unit: "grapheme" }), gaps, (text, gap) => {
       const statement = `SINK INTO b VALUES ('${text.replaceAll("'", "''")}')`;
-      expect(convert(["create", "job", "j", "as", statement].join(gap)).jobs).toEqual([
+      expect(convert(["create", "job", "j", "as", statement].join(gap)).jobs).toMatchObject([
         { name: "j", spec: { sql: { statement } } },
       ]);
     });
