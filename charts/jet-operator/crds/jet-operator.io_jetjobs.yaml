@@ -544,8 +544,7 @@ spec:
                   default: false
                 deletionPolicy:
                   type: string
-                  description: What deleting the JetJob does. Cancel cancels the job and deletes its state. Retain suspends the job and keeps its state for the next JetJob of this name. Orphan leaves the job running.
-                  default: Cancel
+                  description: What deleting the JetJob does. Retain suspends the job and keeps its state for the next JetJob of this name. Cancel cancels the job and deletes its state. Orphan leaves the job running. The default is Retain, except for a job that has completed or has no snapshots.
                   enum:
                     - Cancel
                     - Retain
@@ -891,6 +890,14 @@ spec:
                       type: string
                       description: What was done, or why the request failed.
                       maxLength: 4096
+                inEffect:
+                  type: object
+                  description: The settings in effect, including those that the spec leaves to the operator.
+                  properties:
+                    deletionPolicy:
+                      type: string
+                      description: What deleting the JetJob would do now.
+                      maxLength: 128
                 lockRequest:
                   type: object
                   description: Set while the JetJob needs the cluster's lock, which holds back scaling, restarts and backups.
