@@ -5635,8 +5635,7 @@ spec:
                   default: false
                 deletionPolicy:
                   type: string
-                  description: What deleting the JetJob does. Cancel cancels the job and deletes its state. Retain suspends the job and keeps its state for the next JetJob of this name. Orphan leaves the job running.
-                  default: Cancel
+                  description: What deleting the JetJob does. Retain suspends the job and keeps its state for the next JetJob of this name. Cancel cancels the job and deletes its state. Orphan leaves the job running. The default is Retain, except for a job that has completed or has no snapshots.
                   enum:
                     - Cancel
                     - Retain
@@ -5982,6 +5981,14 @@ spec:
                       type: string
                       description: What was done, or why the request failed.
                       maxLength: 4096
+                inEffect:
+                  type: object
+                  description: The settings in effect, including those that the spec leaves to the operator.
+                  properties:
+                    deletionPolicy:
+                      type: string
+                      description: What deleting the JetJob would do now.
+                      maxLength: 128
                 lockRequest:
                   type: object
                   description: Set while the JetJob needs the cluster's lock, which holds back scaling, restarts and backups.
@@ -6252,6 +6259,10 @@ rules:
   - apiGroups: [""]
     resources: [pods]
     verbs: [list, watch, delete]
+  # OwnerReferencesPermissionEnforcement requires this for changing the owner of a JetJob's ledger.
+  - apiGroups: [""]
+    resources: [configmaps]
+    verbs: [delete]
   # The operator creates the archive PVC, and the StatefulSet creates the members' PVCs. The operator patches PVCs to
   # record cluster state in an annotation, to expand them, and to set their owner for whenDeleted: Delete.
   - apiGroups: [""]

@@ -41,7 +41,7 @@ export function passwordRefusal(source: string, lines: readonly number[]): Usage
   const where = `${lines.length === 1 ? "line" : "lines"} ${lines.join(", ")}`;
   return new UsageError(
     `${source}, ${where}: the statement seems to contain a password, which everyone who can view the JetJob could read. ` +
-      `Replace it with \${PASSWORD}, put it into a Secret (kubectl create secret generic NAME --from-file=password=FILE), ` +
-      "and pass --secret PASSWORD=NAME/password. If it is not a secret, pass --allow-passwords",
+      `Replace it with \${PASSWORD}, store it under the key password of a Secret in the JetJob's namespace, ` +
+      "and pass --secret PASSWORD=SECRET_NAME/password. If it is not a secret, pass --allow-passwords",
   );
 }

@@ -3,7 +3,7 @@ import * as z from "zod";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { IndexFunction, Lister } from "../../../kube/cache/store.ts";
-import { keyOf, objectKey } from "../../../kube/resource-types.ts";
+import { type KubeObject, keyOf, objectKey } from "../../../kube/resource-types.ts";
 import { type JetJobsFacts, jetJobFacts } from "../../core/model/jobs/jet-job-facts.ts";
 import { maxLoadingMillis } from "../timing.ts";
 import { type JetJobCache, jetJobsOfCluster } from "../watch-jet-jobs.ts";
@@ -42,7 +42,7 @@ export function observeJetJobs(
 }
 
 const byRetainingCluster: IndexFunction = (object) => {
-  const cluster = readRetainedJobs(object as V1ConfigMap)?.cluster;
+  const cluster = readRetainedJobs(object)?.cluster;
   return cluster === undefined ? undefined : objectKey(object.metadata.namespace, cluster);
 };
 
@@ -54,8 +54,8 @@ const retainedLedger = z.object({
   history: z.array(listedJob).default([]),
 });
 
-function readRetainedJobs({ metadata, data }: V1ConfigMap) {
-  if (metadata?.labels?.[jobLabel.job] === undefined || data?.["ledger"] === undefined) return undefined;
+function readRetainedJobs({ metadata, data }: KubeObject & Pick<V1ConfigMap, "data">) {
+  if (metadata.labels?.[jobLabel.job] === undefined || data?.["ledger"] === undefined) return undefined;
   try {
     const { retainedIn, job, history } = retainedLedger.parse(JSON.parse(data["ledger"]));
     return { cluster: retainedIn, ids: [...(job ? [job] : []), ...history].map(({ id }) => id) };

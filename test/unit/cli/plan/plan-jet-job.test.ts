@@ -184,7 +184,7 @@ describe("during a rollout", () => {
 test.each<[string, object, number, RegExp]>([
   ["orders", {}, 0, /would resume/],
   ["orders", newJar, 0, /revision 5, keeping its state/],
-  ["other", {}, 3, /retained job in the cluster other/],
+  ["other", {}, 3, /kept its state in the cluster other/],
 ])("a JetJob whose state is retained in %s, with %j", (retainedIn, spec, code, text) => {
   const { metadata, ...content } = ledgerConfigMap(jetJob("fraud"), { v: 2, retainedIn });
   const unowned = { ...metadata, ownerReferences: [], labels: { "jet-operator.io/job": "fraud" } };

@@ -137,8 +137,10 @@ test("a failed job gets a remedy once its JetJob is gone", () => {
   const failed = withJetJob({ jobs: [{ ...managedJob, status: "SUSPENDED", suspension: "boom" }] });
   expect(condition(status(failed), "JobsHealthy")?.message).not.toContain("retained");
   expect(condition(status({ ...failed, jetJobs: jetJobs() }), "JobsHealthy")?.message).toContain(
-    "kubectl jet retained delete",
+    "No JetJob resumes it",
   );
+  const retained = { ...failed, jetJobs: { known: true, jobs: [], retainedJobIds: [managedJob.id] } } as const;
+  expect(condition(status(retained), "JobsHealthy")?.status).toBe("True");
 });
 
 test("a backup without its event journal is reported, unless that loss is accepted", () => {
