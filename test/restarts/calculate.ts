@@ -53,11 +53,9 @@ function applyStage(stage: Stage, events: readonly Event[]): Result[] {
     case "sliding":
     case "session": {
       const windows = byKey.flatMap(([key, own]) =>
-        [...(stage.kind === "sliding" ? slide(stage, own) : sessions(stage.gap, own))].map(([end, inside]) => ({
-          key,
-          end,
-          value: total(stage.aggregate, inside),
-        })),
+        [...(stage.kind === "sliding" ? slide(stage, own) : sessions(stage.gap, own))]
+          .filter(([, inside]) => hasResult(stage, inside))
+          .map(([end, inside]) => ({ key, end, value: total(stage.aggregate, inside) })),
       );
       if (stage.variant !== "cascade") return windows.map(({ key, end, value }) => [`${key}@${end}`, value]);
       return [...Map.groupBy(windows, ({ end }) => Math.ceil(end / 10) * 10)].map(([end, inside]) => [
@@ -68,6 +66,12 @@ function applyStage(stage: Stage, events: readonly Event[]): Result[] {
     case "join":
       return events.flatMap((left) => join(stage, left, events));
   }
+}
+
+/** Overlapping windows have no average of nothing. The engine does emit one for other windows, and Java rounds it to 0. */
+function hasResult(stage: Stage, items: readonly { value: number }[]): boolean {
+  const slidesAverage = stage.kind === "sliding" && stage.frames > 1 && stage.aggregate.endsWith("Average");
+  return !slidesAverage || total("filteredCount", items) > 0;
 }
 
 function join(stage: Extract<Stage, { kind: "join" }>, left: Event, events: readonly Event[]): Result[] {
@@ -109,7 +113,10 @@ const total = (aggregate: Aggregate, items: readonly { value: number }[]) => run
 function running(aggregate: Aggregate | "checksum", items: readonly { value: number }[]): number[] {
   const seen = new Set<number>();
   let [sum, checksum, max, second] = [0, 0, Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  let [filteredCount, filteredSum] = [0, 0];
   return items.map(({ value }, index) => {
+    if (value > 2) [filteredCount, filteredSum] = [filteredCount + 1, filteredSum + value];
+    const filteredAverage = filteredCount === 0 ? 0 : Math.round(filteredSum / filteredCount);
     sum += value;
     checksum = (checksum * 31 + value) % 1_000_003;
     second = Math.max(second, Math.min(max, value));
@@ -124,6 +131,9 @@ function running(aggregate: Aggregate | "checksum", items: readonly { value: num
       distinct: seen.add(value).size,
       topTwo: max + (count > 1 ? second : 0),
       countTimesSum: count * sum,
+      filteredCount,
+      filteredAverage,
+      filteredCountAndAverage: 100 * filteredCount + filteredAverage,
     }[aggregate];
   });
 }

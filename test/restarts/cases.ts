@@ -16,7 +16,19 @@ export const steps = [
 ] as const;
 export type Step = (typeof steps)[number];
 
-export const aggregates = ["count", "sum", "sumOfTenths", "max", "distinct", "topTwo", "countTimesSum"] as const;
+export const aggregates = [
+  "count",
+  "sum",
+  "sumOfTenths",
+  "max",
+  "distinct",
+  "topTwo",
+  "countTimesSum",
+  // These see only the values above 2, so a key can be in a window that has nothing to aggregate.
+  "filteredCount",
+  "filteredAverage",
+  "filteredCountAndAverage",
+] as const;
 export type Aggregate = (typeof aggregates)[number];
 
 export type Source =

@@ -91,6 +91,13 @@ export const knownDefects: readonly (Case & { readonly defect: string; readonly 
     events: eventsAt([1, 2, 3]).map((event) => ({ ...event, value: event.id + 1 })),
     restarts: [],
   },
+  ...(["filteredAverage", "filteredCountAndAverage"] as const).map((aggregate) => ({
+    defect: `a restart adds a ${aggregate} of nothing`,
+    duty: "patchWindows",
+    job: { ...plainJob, lag: 0, stage: { ...sliding, aggregate } },
+    events: eventsAt([1, 2, 3, 4, 5, 6, 7, 8, 9]).map((event) => ({ ...event, value: event.id === 0 ? 250 : 1 })),
+    restarts: [pause(7)],
+  })),
   {
     defect: "a window drops the sessions before it",
     duty: "patchWindows",

@@ -31,7 +31,7 @@ const defects: readonly { defect: string; duty: string; isCandidate: (testCase: 
     defect: "a closed window that comes again",
     duty: "patchWindows",
     isCandidate: ({ job: { source, stage }, predecessor }) =>
-      source === "timestamped" && !predecessor && stage.kind === "sliding" && !stage.aggregate.startsWith("sum"),
+      source === "timestamped" && !predecessor && stage.kind === "sliding" && !/^(sum|filtered)/.test(stage.aggregate),
   },
   {
     defect: "added timestamps that close no window",

@@ -170,7 +170,7 @@ class EngineCompatibilityTest {
         "impl.connector.WriteMapP, map",
         "impl.processor.InsertWatermarksP, minRestoredWm",
         "impl.processor.SessionWindowP, minRestoredCurrentWatermark currentWatermark",
-        "impl.processor.SlidingWindowP, minRestoredNextWinToEmit nextWinToEmit frameTimestampFns aggrOp combineFn emptyAcc winPolicy",
+        "impl.processor.SlidingWindowP, minRestoredNextWinToEmit nextWinToEmit frameTimestampFns aggrOp combineFn emptyAcc winPolicy mapToOutputFn",
         "impl.processor.TransformStatefulP, keyToState ttl"
     })
     void theFieldsOfTheWrappedProcessorsExist(String owner, String fields) throws Exception {

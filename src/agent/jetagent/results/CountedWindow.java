@@ -3,9 +3,12 @@ package jetagent.results;
 import com.hazelcast.function.BiConsumerEx;
 import com.hazelcast.function.FunctionEx;
 import com.hazelcast.function.SupplierEx;
+import com.hazelcast.jet.accumulator.DoubleAccumulator;
+import com.hazelcast.jet.accumulator.LongAccumulator;
 import com.hazelcast.jet.aggregate.AggregateOperation;
 import com.hazelcast.jet.core.Processor;
 import com.hazelcast.jet.core.SlidingWindowPolicy;
+import com.hazelcast.jet.core.function.KeyedWindowResultFunction;
 import com.hazelcast.jet.impl.aggregate.AggregateOperationImpl;
 import java.util.Arrays;
 import java.util.function.BiConsumer;
@@ -17,9 +20,14 @@ import java.util.function.ToIntFunction;
  * accumulator equals a new one. It therefore omits a sum of zero and keeps a rounding error for good, except that a restart
  * computes the window again from its frames.
  *
+ * <p>A filter can leave a frame empty. Only a single count or sum is known to have a true result for such frames, because any
+ * other aggregate may divide by their count. Its key therefore has no result, as in the engine.
+ *
  * <p>Only the running total of a window gets this type. The frames, which are all that a snapshot has, stay as they are.
  */
 final class CountedWindow {
+    private static final Object NO_RESULT = new Object();
+
     private final Object accumulator;
     private int frames;
 
@@ -32,26 +40,29 @@ final class CountedWindow {
         PrivateField<AggregateOperation<Object, Object>> operation = new PrivateField<>(window, "aggrOp");
         PrivateField<BiConsumer<Object, Object>> combine = new PrivateField<>(window, "combineFn");
         PrivateField<Object> empty = new PrivateField<>(window, "emptyAcc");
+        PrivateField<KeyedWindowResultFunction<Object, Object, Object>> output =
+                new PrivateField<>(window, "mapToOutputFn");
         SlidingWindowPolicy policy = new PrivateField<SlidingWindowPolicy>(window, "winPolicy").get();
         if (policy.isTumbling() || operation.get().deductFn() == null) {
             return;
         }
-        Object ofNothing = resultOfNothing(operation.get());
-        // The job may rely on the engine's rule, for example to divide by its sum.
-        if (ofNothing == null) {
-            return;
-        }
-        // A filter can leave a frame empty, and the average of such frames is no result.
-        Object emptyFrame = empty.get();
-        operation.set(counting(operation.get(), frame -> !(ofNothing.equals(Double.NaN) && frame.equals(emptyFrame))));
+        operation.set(counting(operation.get(), empty.get()));
         combine.set(operation.get().combineFn());
         empty.set(new CountedWindow(null));
+        KeyedWindowResultFunction<Object, Object, Object> toItem = output.get();
+        output.set((start, end, key, result, isEarly) ->
+                result == NO_RESULT ? null : toItem.apply(start, end, key, result, isEarly));
     }
 
     /** The engine creates the accumulators of frames with the original operation, which its constructor has captured. */
     @SuppressWarnings("unchecked")
     private static AggregateOperation<Object, Object> counting(
-            AggregateOperation<Object, Object> original, Predicate<Object> isCounted) {
+            AggregateOperation<Object, Object> original, Object empty) {
+        boolean allowsZero = hasResultForZero(original);
+        boolean allowsNothing = allowsZero && (empty instanceof LongAccumulator || empty instanceof DoubleAccumulator);
+        Predicate<Object> isCounted = frame -> allowsNothing || !frame.equals(empty);
+        Predicate<CountedWindow> hasResult =
+                window -> window.frames > 0 && (allowsZero || !window.accumulator.equals(empty));
         BiConsumerEx<Object, ?>[] accumulate = (BiConsumerEx<Object, ?>[]) new BiConsumerEx<?, ?>[original.arity()];
         Arrays.setAll(accumulate, original::accumulateFn);
         SupplierEx<Object> create = original.createFn();
@@ -60,16 +71,17 @@ final class CountedWindow {
                 accumulate,
                 changingFrames(original.combineFn(), frame -> isCounted.test(frame) ? 1 : 0),
                 changingFrames(original.deductFn(), frame -> isCounted.test(frame) ? -1 : 0),
-                unwrapping(original.exportFn()),
-                unwrapping(original.finishFn()));
+                unwrapping(original.exportFn(), hasResult),
+                unwrapping(original.finishFn(), hasResult));
     }
 
-    /** Returns null if the aggregate has no such result. */
-    private static Object resultOfNothing(AggregateOperation<Object, Object> operation) {
+    /** A job may rely on the engine's rule, for example to divide by its sum. */
+    private static boolean hasResultForZero(AggregateOperation<Object, Object> operation) {
         try {
-            return operation.finishFn().apply(operation.createFn().get());
+            Object result = operation.finishFn().apply(operation.createFn().get());
+            return result instanceof Number ? Double.isFinite(((Number) result).doubleValue()) : result != null;
         } catch (Exception | AssertionError undefined) {
-            return null;
+            return false;
         }
     }
 
@@ -87,8 +99,12 @@ final class CountedWindow {
         };
     }
 
-    private static FunctionEx<Object, Object> unwrapping(FunctionEx<Object, ?> result) {
-        return window -> result.apply(((CountedWindow) window).accumulator);
+    private static FunctionEx<Object, Object> unwrapping(
+            FunctionEx<Object, ?> result, Predicate<CountedWindow> hasResult) {
+        return total -> {
+            CountedWindow window = (CountedWindow) total;
+            return hasResult.test(window) ? result.apply(window.accumulator) : NO_RESULT;
+        };
     }
 
     /** The engine only asks whether a window equals the empty one. */

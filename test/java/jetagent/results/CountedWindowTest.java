@@ -1,6 +1,8 @@
 package jetagent.results;
 
+import static com.hazelcast.jet.aggregate.AggregateOperations.allOf;
 import static com.hazelcast.jet.aggregate.AggregateOperations.averagingLong;
+import static com.hazelcast.jet.aggregate.AggregateOperations.counting;
 import static com.hazelcast.jet.aggregate.AggregateOperations.filtering;
 import static com.hazelcast.jet.aggregate.AggregateOperations.summingLong;
 import static java.util.Arrays.asList;
@@ -45,7 +47,39 @@ class CountedWindowTest {
     }
 
     @Test
-    void leavesAnAggregateAloneThatFailsForZero() throws Exception {
+    void inventsNoAverageInsideAnotherResult() throws Exception {
+        AggregateOperation1<long[], ?, ?> pair =
+                filtering(event -> event[1] > 0, allOf(counting(), averagingLong((long[] event) -> event[1])));
+        long[][] events = {event(0, -1), event(4, 5), event(10, -1)};
+        assertEquals(asList("5=5", "6=5"), results(averageOfPositive.andThen(mean -> Math.round(mean)), events));
+        assertEquals(asList("5=(1, 5.0)", "6=(1, 5.0)"), results(pair, events));
+    }
+
+    @Test
+    void emitsAFilteredCountOfZero() throws Exception {
+        assertEquals(
+                asList("1=1", "2=1", "11=0", "12=0"),
+                results(filtering((long[] event) -> event[1] > 0, counting()), event(0, 5), event(10, -1)));
+    }
+
+    @Test
+    void emitsSeveralSumsWhoseFramesCancelOut() throws Exception {
+        AggregateOperation1<long[], ?, Long> sum = summingLong(event -> event[1]);
+        assertEquals(asList("1=(5, 5)", "2=(0, 0)", "3=(-5, -5)"), results(allOf(sum, sum), event(0, 5), event(1, -5)));
+    }
+
+    @Test
+    void dividesByNoSumOfZero() throws Exception {
+        assertEquals(
+                asList("1=20.0", "3=-20.0"),
+                results(
+                        summingLong((long[] event) -> event[1]).andThen(sum -> 100.0 / sum),
+                        event(0, 5),
+                        event(1, -5)));
+    }
+
+    @Test
+    void omitsAResultThatFailsForZero() throws Exception {
         AggregateOperation1<long[], ?, Long> share = summingLong((long[] event) -> event[1])
                 .andThen(sum -> {
                     if (sum == 0) {

@@ -2,7 +2,9 @@ package restarts;
 
 import static com.hazelcast.jet.Util.entry;
 import static com.hazelcast.jet.aggregate.AggregateOperations.allOf;
+import static com.hazelcast.jet.aggregate.AggregateOperations.averagingLong;
 import static com.hazelcast.jet.aggregate.AggregateOperations.counting;
+import static com.hazelcast.jet.aggregate.AggregateOperations.filtering;
 import static com.hazelcast.jet.aggregate.AggregateOperations.mapping;
 import static com.hazelcast.jet.aggregate.AggregateOperations.maxBy;
 import static com.hazelcast.jet.aggregate.AggregateOperations.summingDouble;
@@ -12,6 +14,7 @@ import static com.hazelcast.jet.aggregate.AggregateOperations.topN;
 
 import com.hazelcast.function.ComparatorEx;
 import com.hazelcast.function.FunctionEx;
+import com.hazelcast.function.PredicateEx;
 import com.hazelcast.function.SupplierEx;
 import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.jet.aggregate.AggregateOperation1;
@@ -95,6 +98,8 @@ final class StatefulStages {
 
     private AggregateOperation1<Event, ?, Long> aggregate() {
         FunctionEx<Event, Long> value = event -> event.value;
+        PredicateEx<Event> isLarge = event -> event.value > 2;
+        AggregateOperation1<Event, ?, Double> average = averagingLong(event -> event.value);
         switch (stage.get("aggregate").asString()) {
             case "count":
                 return counting();
@@ -109,6 +114,13 @@ final class StatefulStages {
             case "topTwo":
                 return mapping(value, topN(2, ComparatorEx.<Long>naturalOrder()))
                         .andThen(top -> top.stream().mapToLong(each -> each).sum());
+            case "filteredCount":
+                return filtering(isLarge, counting());
+            case "filteredAverage":
+                return filtering(isLarge, average).andThen(mean -> Math.round(mean));
+            case "filteredCountAndAverage":
+                return filtering(isLarge, allOf(counting(), average))
+                        .andThen(both -> 100 * both.f0() + Math.round(both.f1()));
             default:
                 return allOf(counting(), summingLong((Event event) -> event.value), (count, sum) -> count * sum);
         }
