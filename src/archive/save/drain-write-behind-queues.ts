@@ -62,39 +62,72 @@ export async function slowMaps(maps: ClusterMaps): Promise<WriteBehindMap[]> {
 
 /**
  * Flushes the maps whose queues the stop cannot wait for, because their write delay is too long or their queue length
- * is not reported. This must happen early, because a PASSIVE cluster rejects a flush. A successful flush shows that the
- * store works. The agent flushes later entries, or else Hazelcast writes them when the members shut down.
+ * is not reported. This happens early, so that a slow or failing store pauses no job or client. The agent flushes later
+ * entries, or else Hazelcast writes them when the members shut down.
  */
 export async function flushSlowMaps(maps: ClusterMaps, options: WriteBehindOptions): Promise<Unwritten> {
-  return await flush(maps, await slowMaps(maps), options);
+  const slow = await slowMaps(maps);
+  if (slow.length === 0) return new Map();
+  const unwritten = await flushOwnedQueues(maps, slow, options);
+  if (unwritten) return unwritten;
+  // The agent of 0.6.0 flushes only in a PASSIVE cluster. A stop that may be refused waits for that.
+  const isLeftToAgents = mayWaitInPassiveCluster(options) && (await maps.stopReport()) !== undefined;
+  return isLeftToAgents ? new Map() : await flushAsClient(maps, slow, options);
 }
 
 /** Waits for the queues of a quiesced cluster to drain. Returns the maps whose queues stopped getting shorter. */
 export async function drainQueues(maps: ClusterMaps, options: WriteBehindOptions): Promise<Unwritten> {
   const all = await writeBehindMaps(maps);
   if (all.length === 0) return new Map();
-  if ((await maps.state()) !== "PASSIVE") return await flush(maps, all, options);
+  if ((await maps.state()) !== "PASSIVE")
+    return (await flushOwnedQueues(maps, all, options)) ?? (await flushAsClient(maps, all, options));
   const slow = new Set((await slowMaps(maps)).map(({ name }) => name));
   const awaited = all.filter(({ name }) => !slow.has(name));
   const unwritten: Unwritten = awaited.length === 0 ? new Map() : await awaitEmptyQueues(maps, awaited, options);
-  return unwritten.size === 0 && slow.size > 0 ? await awaitFlushByAgents(maps, options) : unwritten;
+  return unwritten.size === 0 && slow.size > 0 ? await awaitFlushInPassiveCluster(maps, options) : unwritten;
 }
 
-/** A save with a deadline neither waits nor fails here, because that could cost it all other data. It reports the queues instead. */
-async function awaitFlushByAgents(maps: ClusterMaps, options: WriteBehindOptions): Promise<Unwritten> {
+/** A save with a deadline neither waits nor fails there, because that could cost it all other data. It reports the queues instead. */
+const mayWaitInPassiveCluster = (options: WriteBehindOptions) => options.awaitsProgress && !options.hasDeadline();
+
+function awaitFlushInPassiveCluster(maps: ClusterMaps, options: WriteBehindOptions): Promise<Unwritten> {
+  return awaitWhileShrinking(options, async () => {
+    if (!mayWaitInPassiveCluster(options)) return new Map();
+    return (await awaitStopReport(maps, { ...options, timeoutMillis: firstReportMillis }))?.queued ?? new Map();
+  });
+}
+
+/** @returns undefined if the agent of a member takes no such request */
+async function flushOwnedQueues(maps: ClusterMaps, chosen: readonly WriteBehindMap[], options: WriteBehindOptions) {
+  using flush = await maps.flushThroughAgents();
+  if (!flush) return undefined;
+  return await awaitWhileShrinking(options, async () => {
+    // A Job can replace an earlier one of the same stop. In a PASSIVE cluster, the agents flush without a request.
+    if ((await maps.state()) === "PASSIVE") return new Map();
+    const queued = await flush.remaining();
+    // Until all agents have answered, each map counts as unwritten, without a number.
+    if (queued === "Pending") return new Map(chosen.map(({ name }) => [name, 0]));
+    return new Map([...queued].filter(([map]) => chosen.some(({ name }) => name === map)));
+  });
+}
+
+/** Returns the queues that remain when the store's time is up. */
+async function awaitWhileShrinking(
+  { timeoutMillis, awaitsProgress, signal }: WriteBehindOptions,
+  readQueues: () => Promise<ReadonlyMap<string, number>>,
+): Promise<Unwritten> {
   let shortest = Number.POSITIVE_INFINITY;
-  let deadline = 0;
-  while (options.awaitsProgress && !options.hasDeadline()) {
-    const report = await awaitStopReport(maps, { ...options, timeoutMillis: firstReportMillis });
-    if (!report || report.queued.size === 0) break;
-    const total = [...report.queued.values()].reduce((sum, count) => sum + count, 0);
-    if (total < shortest) {
+  let deadline = performance.now() + timeoutMillis;
+  for (;;) {
+    const queued = await readQueues();
+    if (queued.size === 0) return queued;
+    const total = [...queued.values()].reduce((sum, count) => sum + count, 0);
+    if (awaitsProgress && total > 0 && total < shortest) {
       shortest = total;
-      deadline = performance.now() + options.timeoutMillis;
-    } else if (performance.now() > deadline) return report.queued;
-    await pause(pollMillis, undefined, { signal: options.signal });
+      deadline = performance.now() + timeoutMillis;
+    } else if (performance.now() > deadline) return queued;
+    await pause(pollMillis, undefined, { signal });
   }
-  return new Map();
 }
 
 /** @returns undefined unless all agents report in time */
@@ -111,7 +144,8 @@ export async function awaitStopReport(
   }
 }
 
-async function flush(maps: ClusterMaps, chosen: readonly WriteBehindMap[], options: WriteBehindOptions) {
+/** The last resort, because the partition backups discard their queues even if the store is down. */
+async function flushAsClient(maps: ClusterMaps, chosen: readonly WriteBehindMap[], options: WriteBehindOptions) {
   const unwritten = new Map<string, number>();
   const queued = async (name: string) => (await maps.dirtyEntries()).entries.get(name) ?? 0;
   const timeoutMillis = options.awaitsProgress

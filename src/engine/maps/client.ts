@@ -33,6 +33,7 @@ import { type DirtyEntries, dirtyEntries } from "./count-write-behind-entries.ts
 import { readJournal } from "./event-journals.ts";
 import { type ExpiryOptions, type MapExpiry, mapExpiry } from "./expiring-entries.ts";
 import { findExpiringMapConfigs } from "./find-store-and-expiry-configs.ts";
+import { type AgentFlush, flushThroughAgents } from "./flush-through-agents.ts";
 import { type ClusterStructures, clusterStructures } from "./non-map-structures.ts";
 import { parseStructureConfigs } from "./parse-structure-config-xml.ts";
 import { type ClusterView, readClusterView } from "./read-agreed-cluster-view.ts";
@@ -110,8 +111,12 @@ export interface ClusterMaps {
   /** Empty on Jet 4.5, and if the members do not trust the caller's address. The cluster must not be PASSIVE. */
   indexes(name: string): Promise<readonly IndexDefinition[]>;
   addIndex(name: string, index: IndexDefinition): Promise<void>;
-  /** Resolves to false if the map's MapStore has not written its queue in time. The cluster must not be PASSIVE. */
+  /**
+   * Resolves to false if the map's MapStore has not written its queue in time. The partition backups discard their
+   * queues even then, so prefer `flushThroughAgents`. The cluster must not be PASSIVE.
+   */
   flush(name: string, withinMillis: number): Promise<boolean>;
+  flushThroughAgents(): Promise<AgentFlush | undefined>;
   dirtyEntries(): Promise<DirtyEntries>;
   /** See `readStopReport`. */
   stopReport(): Promise<StopReport | "Pending" | undefined>;
@@ -247,6 +252,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
     indexes: (name) => channels.any.request(mapIndexes(name)).catch(ifNotTrusted([])),
     addIndex: (name, index) => channels.any.request(addIndex(name, index)),
     flush: (name, withinMillis) => flush(sessionRequest(cluster, channels.any.address), name, withinMillis),
+    flushThroughAgents: () => flushThroughAgents(channels.all, cluster),
     dirtyEntries: () => dirtyEntries(channels.all),
     stopReport: () => readStopReport(channels.all),
     heaps: () => readMemberHeaps(channels.all),

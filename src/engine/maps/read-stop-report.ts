@@ -16,9 +16,10 @@ export interface StopReport {
 }
 
 const name = z.string().transform((encoded) => Buffer.from(encoded, "base64").toString());
+export const queueLengths = z.array(z.tuple([name, z.int()]));
 const memberReport = z
   .object({
-    queued: z.array(z.tuple([name, z.int()])),
+    queued: queueLengths,
     locked: z.array(name),
     // Earlier agents do not report these.
     intercepted: z.array(name).default([]),
@@ -36,8 +37,13 @@ export async function readStopReport(channels: readonly Channel[]): Promise<Stop
   const reports = await Promise.all(channels.map(read)).catch(() => undefined);
   if (!reports) return undefined;
   if (!reports.every((report) => report !== null)) return "Pending";
-  const queued = new Map<string, number>();
-  for (const [map, count] of reports.flatMap((each) => each.queued)) queued.set(map, (queued.get(map) ?? 0) + count);
+  const queued = totalByMap(reports.flatMap((each) => each.queued));
   const names = (list: Exclude<keyof StopReport, "queued">) => [...new Set(reports.flatMap((each) => each[list]))];
   return { queued, locked: names("locked"), intercepted: names("intercepted"), executing: names("executing") };
+}
+
+export function totalByMap(queues: z.output<typeof queueLengths>): ReadonlyMap<string, number> {
+  const total = new Map<string, number>();
+  for (const [map, count] of queues) total.set(map, (total.get(map) ?? 0) + count);
+  return total;
 }

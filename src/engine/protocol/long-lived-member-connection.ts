@@ -36,6 +36,7 @@ export interface ChannelRequest {
   readonly limits: ChannelLimits;
   /** Closes the channel and fails all requests in flight. */
   readonly signal: AbortSignal;
+  readonly labels?: readonly string[];
 }
 
 /**
@@ -43,7 +44,7 @@ export interface ChannelRequest {
  * minutes.
  * @throws NoAnswerError, MalformedError or EngineError, each naming the member
  */
-export async function openChannel({ address, clusterName, limits, signal }: ChannelRequest): Promise<Channel> {
+export async function openChannel({ address, clusterName, limits, signal, labels }: ChannelRequest): Promise<Channel> {
   const where = `member ${address.host}:${address.port}`;
   const withMemberName = <T>(response: Promise<T>) =>
     response.catch((error: unknown) => Promise.reject(withLocation(where, error)));
@@ -75,7 +76,7 @@ export async function openChannel({ address, clusterName, limits, signal }: Chan
   try {
     await withMemberName(connection.connected());
     clearTimeout(connectTimer);
-    const peer = await withMemberName(connection.request(authenticate(clusterName)));
+    const peer = await withMemberName(connection.request(authenticate(clusterName, labels)));
     return {
       address,
       peer,

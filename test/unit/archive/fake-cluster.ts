@@ -197,6 +197,7 @@ export class FakeCluster {
       addIndex: async () => called(),
       stopReport: async () => undefined,
       flush: async () => true,
+      flushThroughAgents: async () => undefined,
       dirtyEntries: async () => ({ entries: new Map(), collectedAt: [] }),
       expiresOrEvicts: async () => this.forgets,
       reader: (name) => ({

@@ -61,30 +61,18 @@ public final class MapInternals {
         return checksums.array();
     }
 
-    /**
-     * Ends the write delay of all queued entries, and returns their number by map. It does not wait for the stores. The
-     * queues of partition backups stay, because a flush would discard them even if the store is down.
-     */
-    public Map<String, Integer> flushOwnedQueues() {
-        Map<String, Integer> queued = new HashMap<>();
+    /** Returns the write-behind queues with entries in this member's own partitions, each with the name of its map. */
+    Map<WriteBehindStore, String> ownedWriteBehindQueues() {
+        Map<WriteBehindStore, String> queues = new HashMap<>();
         for (int partition : ownedPartitions()) {
             for (String map : maps.getMapContainers().keySet()) {
                 RecordStore<?> store = maps.getExistingRecordStore(partition, map);
-                int count = store == null ? 0 : store.getMapDataStore().notFinishedOperationsCount();
-                if (count > 0) {
-                    queued.merge(map, count, Integer::sum);
-                    flushOnce((WriteBehindStore) store.getMapDataStore());
+                if (store != null && store.getMapDataStore().notFinishedOperationsCount() > 0) {
+                    queues.put((WriteBehindStore) store.getMapDataStore(), map);
                 }
             }
         }
-        return queued;
-    }
-
-    /** Requests would pile up while the store is down. */
-    private static void flushOnce(WriteBehindStore store) {
-        if (store.getFlushSequences().isEmpty()) {
-            store.softFlush();
-        }
+        return queues;
     }
 
     /** Returns the names of the maps and multimaps in which this member owns a locked key. */
