@@ -461,24 +461,34 @@ spec:
                             maxLength: 253
                 config:
                   type: object
-                  description: Overrides of the job's configuration. For an omitted field, a JAR's own `JobConfig` applies, and an SQL job uses the value that the field names. Metrics and suspend-on-failure are always enabled.
+                  description: Overrides of the job's configuration. For an omitted field, the value that a JAR sets in its `JobConfig` applies, and otherwise the default. `status.inEffect` shows the result. Metrics and suspend-on-failure are always enabled.
                   properties:
                     processingGuarantee:
                       type: string
-                      description: The job's processing guarantee. With None, the job takes no snapshots. SQL jobs use ExactlyOnce, or None if they read no stream.
+                      description: The job's processing guarantee. With None, the job takes no snapshots. The default is ExactlyOnce, or None for a job that reads no stream.
                       enum:
                         - ExactlyOnce
                         - AtLeastOnce
                         - None
                     splitBrainProtection:
                       type: boolean
-                      description: Whether the job runs only on the majority side of a split. SQL jobs use true.
+                      description: Whether the job runs only on the majority side of a split. The default is true for an SQL job, and for a JAR's streaming job with a guarantee if the cluster refreshes job quorums.
                     snapshotIntervalSeconds:
                       type: integer
-                      description: Time between two snapshots. SQL jobs use 10.
+                      description: Time between two snapshots. The default is 10.
                       minimum: 1
                       maximum: 86400
                       format: int32
+                acceptFindings:
+                  type: array
+                  description: The [findings](../guide/restart-warnings.md) that are intended, each as `NAME:STAGE`, or as `NAME` for all stages. An accepted finding neither holds back a revision nor appears in `status.warnings`. A change does not restart the job.
+                  maxItems: 64
+                  x-kubernetes-list-type: set
+                  items:
+                    type: string
+                    pattern: ^(BatchSourceInStream|CollectionInKey|DistinctInWindow|GeneratedStream|IdleKafkaPartition|IdleKafkaPartitionInSql|IngestionTime|JdbcWithoutXa|JournalOfAnotherJob|KafkaStartsAtLatest|KafkaTransactionTimeout|OrderedCollectionInState|OvertakingUpdates|PartitionAwareKey|RepeatedItems|RepeatedUpdates|ShadowedClass|SinkFunctionInJar|SourceWithoutReplay|SourceWithoutSnapshot|StreamingInsert|TimeoutInBacklog|TimestampsAfterSource|TransientField|UndecidedGuarantee|UnkeyedJoin|UnkeyedWindow|UnorderedCalls|UnserializableState|UnsupportedField)(:[ -~]+)?$
+                    minLength: 1
+                    maxLength: 256
                 suspend:
                   type: boolean
                   description: Whether the job is suspended with a final snapshot. Other changes of the spec are applied when it is resumed.
@@ -894,6 +904,18 @@ spec:
                   type: object
                   description: The settings in effect, including those that the spec leaves to the operator.
                   properties:
+                    processingGuarantee:
+                      type: string
+                      description: "The job's guarantee, as Hazelcast reports it: ExactlyOnce, AtLeastOnce or None."
+                      maxLength: 128
+                    splitBrainProtection:
+                      type: boolean
+                      description: Whether the job runs only on the majority side of a split.
+                    snapshotIntervalSeconds:
+                      type: integer
+                      description: Time between two snapshots, rounded up. Absent without a guarantee.
+                      minimum: 0
+                      format: int64
                     deletionPolicy:
                       type: string
                       description: What deleting the JetJob would do now.

@@ -89,21 +89,24 @@ export const config = z
     processingGuarantee: z
       .enum(["ExactlyOnce", "AtLeastOnce", "None"])
       .describe(
-        "The job's processing guarantee. With None, the job takes no snapshots. SQL jobs use ExactlyOnce, or None if they read no stream.",
+        "The job's processing guarantee. With None, the job takes no snapshots. The default is ExactlyOnce, or None for a job that reads no stream.",
       )
       .exactOptional(),
     splitBrainProtection: z
       .boolean()
-      .describe("Whether the job runs only on the majority side of a split. SQL jobs use true.")
+      .describe(
+        "Whether the job runs only on the majority side of a split. " +
+          "The default is true for an SQL job, and for a JAR's streaming job with a guarantee if the cluster refreshes job quorums.",
+      )
       .exactOptional(),
     snapshotIntervalSeconds: z
       .int()
       .min(1)
       .max(86_400)
-      .describe("Time between two snapshots. SQL jobs use 10.")
+      .describe("Time between two snapshots. The default is 10.")
       .exactOptional(),
   })
   .describe(
-    "Overrides of the job's configuration. For an omitted field, a JAR's own `JobConfig` applies, " +
-      "and an SQL job uses the value that the field names. Metrics and suspend-on-failure are always enabled.",
+    "Overrides of the job's configuration. For an omitted field, the value that a JAR sets in its `JobConfig` applies, " +
+      "and otherwise the default. `status.inEffect` shows the result. Metrics and suspend-on-failure are always enabled.",
   );

@@ -1,6 +1,7 @@
 import * as z from "zod";
 import { listSet, rules, text } from "../common/reusable-field-schemas.ts";
 import { maxNameLength, namePattern } from "../common/validation-limits.ts";
+import { acceptFindings } from "./findings.ts";
 import { pod } from "./preparation-pod.ts";
 import { config, jar, sql } from "./program.ts";
 
@@ -64,6 +65,7 @@ export const spec = z
     sql: sql.exactOptional(),
     pod: pod.exactOptional(),
     config: config.exactOptional(),
+    acceptFindings: acceptFindings.exactOptional(),
     suspend: z
       .boolean()
       .default(false)

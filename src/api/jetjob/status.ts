@@ -181,6 +181,16 @@ export const status = z
       .exactOptional(),
     inEffect: z
       .object({
+        processingGuarantee: shortText()
+          .describe("The job's guarantee, as Hazelcast reports it: ExactlyOnce, AtLeastOnce or None.")
+          .exactOptional(),
+        splitBrainProtection: z
+          .boolean()
+          .describe("Whether the job runs only on the majority side of a split.")
+          .exactOptional(),
+        snapshotIntervalSeconds: amount()
+          .describe("Time between two snapshots, rounded up. Absent without a guarantee.")
+          .exactOptional(),
         deletionPolicy: shortText().describe("What deleting the JetJob would do now.").exactOptional(),
       })
       .describe("The settings in effect, including those that the spec leaves to the operator.")

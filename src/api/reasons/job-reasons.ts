@@ -51,6 +51,11 @@ export const jobBlockReasons = {
     meaning: "The new revision waits until the cluster runs its new Hazelcast version.",
     advice: "If the cluster's upgrade waits for this job, set the cluster's `spec.version` back first.",
   },
+  FindingNotAccepted: {
+    resolution: "NeedsUser",
+    meaning: "The new revision adds a stage that is known to fail or to give wrong results. The old job keeps running.",
+    advice: "Apply [the remedy](restart-warnings.md), or add the finding's name to `spec.acceptFindings`.",
+  },
   HeldByCluster: {
     resolution: "Transient",
     meaning: "A loss of members, a split or a restore left the job suspended, and the cluster decides when it resumes.",
@@ -92,7 +97,7 @@ export const jobBlockReasons = {
     resolution: "NeedsUser",
     meaning: "The state cannot be kept, because the old or the new revision takes no snapshots.",
     advice:
-      "Set `spec.config.processingGuarantee`. If the old revision has none, also set `spec.startFrom.empty`, which applies once.",
+      "If the old revision has no guarantee, set `spec.startFrom.empty`, which applies once. If the new one has none, set `spec.config.processingGuarantee`.",
   },
   OperatorImageUnknown: {
     resolution: "NeedsUser",
@@ -269,7 +274,7 @@ export const jobEventReasons = {
   RestartRequested: { meaning: "The restart annotation has a new value, so the job is deployed again." },
   ResultsMayChange: {
     meaning: "A restart or a restore can change the results of the stage that the message names, or make it fail.",
-    advice: "Apply [the remedy](restart-warnings.md) in the message.",
+    advice: "Apply [the remedy](restart-warnings.md) in the message, or accept the finding.",
   },
   Retained: { meaning: "The JetJob was deleted, and [its state is kept](jet-jobs.md#retained-state)." },
   SnapshotRequestFailed: {

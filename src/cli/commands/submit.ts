@@ -1,5 +1,6 @@
 import { stringify } from "yaml";
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
+import { acceptedFinding, findingKinds } from "../../api/jetjob/findings.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { spec as specSchema } from "../../api/jetjob/spec.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
@@ -25,12 +26,18 @@ const options = {
   guarantee: {
     type: "string",
     value: "GUARANTEE",
-    description: "ExactlyOnce, AtLeastOnce or None; default: unchanged, or the file's",
+    description: "ExactlyOnce, AtLeastOnce or None; default: unchanged, the file's, or ExactlyOnce for a stream",
   },
   "split-brain-protection": {
     type: "boolean",
     modes: ["false"],
     description: "run only on the majority side of a split; default: as above",
+  },
+  "accept-finding": {
+    type: "string",
+    multiple: true,
+    value: "NAME[:STAGE]",
+    description: "add a finding to spec.acceptFindings; may be repeated",
   },
   "deletion-policy": {
     type: "string",
@@ -68,6 +75,7 @@ Exits with code 1 if the revision is refused or rolled back.`,
   options,
   examples: [
     "kubectl jet submit orders target/fraud-1.4.jar -- --threshold 0.9",
+    "kubectl jet submit orders fraud.jar --accept-finding=RepeatedItems",
     "kubectl jet submit orders totals.sql",
     "kubectl jet submit orders totals.sql --secret PASSWORD=kafka-login/password",
     "kubectl jet submit orders totals.sql --dry-run -o yaml",
@@ -88,6 +96,7 @@ Exits with code 1 if the revision is refused or rolled back.`,
     const config = parseJobConfig(optionValues);
     const pod = parseSecrets(optionValues.secret ?? []);
     const passwords = optionValues["allow-passwords"] ? "Allow" : "Refuse";
+    const findings = parseFindings(optionValues["accept-finding"]);
     const target = optionValues as Target;
     const { submissions: read, notes } = await readSubmissions(
       { cluster, path, name, mainClass, args, passwords, sqlCommand: () => sqlCommand(call, cluster) },
@@ -95,7 +104,13 @@ Exits with code 1 if the revision is refused or rolled back.`,
     );
     const submissions = read.map((each) => ({
       ...each,
-      spec: { ...each.spec, ...policy, ...pod, ...(config && { config: { ...each.spec.config, ...config } }) },
+      spec: {
+        ...each.spec,
+        ...policy,
+        ...pod,
+        ...findings,
+        ...(config && { config: { ...each.spec.config, ...config } }),
+      },
     }));
     for (const note of notes) terminal.printError(`${printableText(note)}\n`);
     if (optionValues["dry-run"]) {
@@ -133,6 +148,15 @@ function parseSecrets(values: readonly string[]): Pick<Submission["spec"], "pod"
   throw new UsageError(
     "invalid --secret: expected VARIABLE=SECRET/KEY, such as PASSWORD=kafka-login/password, and each variable only once",
   );
+}
+
+function parseFindings(given: readonly string[] = []): Pick<Submission["spec"], "acceptFindings"> {
+  const invalid = given.find((name) => !acceptedFinding.safeParse(name).success);
+  if (invalid !== undefined) {
+    const expected = `NAME or NAME:STAGE, where NAME is one of ${findingKinds.join(", ")}`;
+    throw new UsageError(`invalid --accept-finding "${invalid}": expected ${expected}`);
+  }
+  return given.length > 0 ? { acceptFindings: [...new Set(given)] } : {};
 }
 
 function sqlCommand(call: Invocation<typeof options>, cluster: string): string {

@@ -47,7 +47,7 @@ function describeNeededSnapshot({ name, spec, isUpgrade }: Submission, stored: S
 }
 
 function preview(submission: Submission, namespace: string | undefined, notes: readonly string[]): Preview {
-  const skipped = describeSkippedInput(submission.spec);
+  const skipped = describeSkippedInput(submission.spec, submission.spec);
   return {
     manifest: manifestOf(submission, namespace),
     notes: [...(skipped ? [`Warning: InputMayBeSkipped: ${skipped}`] : []), ...notes],

@@ -19,7 +19,10 @@ export interface Submission {
   readonly name: string;
   /** The name that the job would have if the file ran in the SQL shell. */
   readonly sqlName?: string | undefined;
-  readonly spec: Pick<JetJobSpec, "cluster" | "jar" | "sql" | "config" | "pod" | "startFrom" | "deletionPolicy">;
+  readonly spec: Pick<
+    JetJobSpec,
+    "cluster" | "jar" | "sql" | "config" | "pod" | "acceptFindings" | "startFrom" | "deletionPolicy"
+  >;
   /** A JetJob that has this SQL keeps it, so that submitting an unchanged script restarts nothing. */
   readonly equivalentSql?: JetJobSpec["sql"] | undefined;
   /** Set if `startFrom` names the job's own last state, which an existing JetJob keeps without it. */

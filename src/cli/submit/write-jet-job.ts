@@ -136,11 +136,14 @@ function specPatch(job: JetJob, submission: Submission): JsonPatchOperation[] {
     pod: withVariables(job.spec.pod, spec.pod?.env),
     deletionPolicy: spec.deletionPolicy ?? job.spec.deletionPolicy,
     config: spec.config ? { ...job.spec.config, ...spec.config } : job.spec.config,
+    acceptFindings: spec.acceptFindings
+      ? [...new Set([...(job.spec.acceptFindings ?? []), ...spec.acceptFindings])]
+      : job.spec.acceptFindings,
     startFrom:
       (submission.isUpgrade && job.spec.upgrade.mode === "KeepState" ? undefined : spec.startFrom) ??
       (withdrawsSnapshot(job, submission) ? undefined : job.spec.startFrom),
   };
-  return (["jar", "sql", "pod", "config", "startFrom", "deletionPolicy"] as const)
+  return (["jar", "sql", "pod", "config", "acceptFindings", "startFrom", "deletionPolicy"] as const)
     .filter((field) => !sameJson(job.spec[field], wanted[field]))
     .map((field) =>
       wanted[field]

@@ -26,8 +26,10 @@ import java.util.UUID;
 import jetlauncher.program.ClassFields;
 import jetlauncher.program.CompactClasses;
 import jetlauncher.program.JarResources;
+import jetlauncher.program.OrderedUpdates;
 import jetlauncher.program.OwnPackages;
 import jetlauncher.program.RestartRisks;
+import jetlauncher.program.Risk;
 import jetlauncher.program.StateShape;
 
 /** Does what the engine's client does to submit a job, except that it stages the request instead of sending it. */
@@ -45,11 +47,14 @@ final class JarPreparation {
         this.options = options;
     }
 
-    void stage(RecordedJob job) {
+    void stage(RecordedJob job) throws IOException, ReflectiveOperationException {
         Thread.currentThread().setContextClassLoader(jar.classLoader);
         String snapshotPlaceholder = UUID.randomUUID().toString();
-        JobConfig config = configure(job).setInitialSnapshotName(snapshotPlaceholder);
         byte[] pipeline = serialize(job.definition, "pipeline");
+        List<Risk> risks = new ArrayList<>(JobSettings.apply(job, options));
+        JobConfig config = withResources(job).setInitialSnapshotName(snapshotPlaceholder);
+        if (config.getProcessingGuarantee() != ProcessingGuarantee.NONE && OrderedUpdates.correct(job.definition))
+            pipeline = serialize(job.definition, "pipeline");
         byte[] configBytes = serialize(config, "JobConfig");
         if (pipeline.length + configBytes.length > MAX_BYTES) {
             throw new Failure(
@@ -69,8 +74,9 @@ final class JarPreparation {
         if (job.awaitedAt != null) report.with("mainEndedAt", job.awaitedAt);
         if (isInspected) {
             report.with("shape", StateShape.of(job.definition, new ClassFields(config, jar.classLoader)));
-            report.withRisks(RestartRisks.of(job.definition, config, jar.classLoader, this::isOutputOfAnotherJob));
+            risks.addAll(RestartRisks.of(job.definition, config, jar.classLoader, this::isOutputOfAnotherJob));
         }
+        report.withRisks(risks);
         if (EngineInternals.snapshotsBeforeProcessing(config)) report.withFlag("initialSnapshot");
         if (hasXaSink) report.withFlag("xaSink");
         Set<String> skippingSources = isInspected ? KafkaOffsetReset.skippingSources(dag, jet) : Collections.emptySet();
@@ -93,16 +99,8 @@ final class JarPreparation {
                 map, options.text("name"), jet.getMap(JobRepository.JOB_RECORDS_MAP_NAME));
     }
 
-    private JobConfig configure(RecordedJob job) {
-        JobConfig config =
-                job.config.setName(options.text("name")).setMetricsEnabled(true).setSuspendOnFailure(true);
-        if (options.has("guarantee"))
-            config.setProcessingGuarantee(ProcessingGuarantee.valueOf(options.text("guarantee")));
-        if (options.has("split-brain-protection"))
-            config.setSplitBrainProtection(options.isTrue("split-brain-protection"));
-        if (options.has("snapshot-interval-seconds")) {
-            config.setSnapshotIntervalMillis(options.number("snapshot-interval-seconds") * 1_000L);
-        }
+    private JobConfig withResources(RecordedJob job) {
+        JobConfig config = job.config;
         if (job.definition instanceof PipelineImpl) {
             // A job builder has already attached the pipeline's files.
             ((PipelineImpl) job.definition).attachedFiles().forEach((id, file) -> {

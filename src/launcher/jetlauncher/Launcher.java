@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Timer;
 import java.util.TimerTask;
+import jetlauncher.program.ConfigSetters;
 import jetlauncher.program.ProcessText;
 import jetlauncher.program.StoredJar;
 
@@ -37,6 +38,7 @@ public final class Launcher {
     }
 
     private static void prepareJar(Options options) throws Exception {
+        ConfigSetters.watch();
         JetInstance jet = null;
         if (options.has("upload")) {
             jet = ClusterConnection.openWhenAllowed(options);

@@ -10,7 +10,7 @@ import jetlauncher.program.Risk;
 /** Builds the JSON that the operator reads as {@code preparationReport}. */
 final class Report {
     /** The risks of several revisions must fit into the ledger. */
-    private static final int MAX_RISKS = 20;
+    private static final int MAX_RISKS = 50;
 
     private final JsonObject json = new JsonObject().add("kind", "Prepared");
 

@@ -49,11 +49,11 @@ afterAll(async () => {
 
 const addInput = (rows: string) => sql(`SINK INTO \\"input\\" VALUES ${rows}`);
 
-test("warns about unnamed stages and missing split-brain protection at the first deployment", async () => {
+test("warns about unnamed stages at the first deployment", async () => {
   await addInput("(0, 1), (1, 2)");
   expect(await submit("sessions-1.0.jar", "100")).toMatchObject({
     code: 0,
-    errors: expect.stringMatching(/StagesAmbiguous.*-global-2.*the job has no split-brain protection/s),
+    errors: expect.stringMatching(/StagesAmbiguous.*-global-2/s),
   });
   await job.waitFor("input", ({ status }) => status?.flow?.lastInputRevision === 1);
 });

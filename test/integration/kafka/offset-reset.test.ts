@@ -49,3 +49,12 @@ test("the preparation of a JAR names exactly the sources that skip records", { t
   expect(skipping).toEqual(["connection_unset", "latest", "unset"]);
   expect(prepared.report.skippingSources).toEqual(skipping);
 });
+
+test("the preparation names the sinks whose transactions would expire", { timeout: 300_000 }, async () => {
+  const { report } = await rig.prepare({
+    spec: { jar, config: { snapshotIntervalSeconds: 120 } },
+    imageFiles: { [jar.path]: await kafkaProgramJar("TransactionalSinks") },
+    libraries: [await kafkaConnector()],
+  });
+  expect(report.risks).toEqual(["unset", "connection"].map((stage) => ({ stage, kind: "KafkaTransactionTimeout" })));
+});

@@ -2,6 +2,7 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { stagingMap } from "../../../src/engine/deploy/staging-reports.ts";
+import { isVersionAtLeast } from "../../../src/engine/server-version.ts";
 import { launcherResult } from "../../../src/jetjob/core/model/launcher-result.ts";
 import { eventually } from "../engine/eventually.ts";
 import { enginesToTest } from "../engine/members.ts";
@@ -134,6 +135,17 @@ describe.each(enginesToTest())("on %s", (version) => {
   });
 
   const running = (...args: string[]) => ({ spec: { jar: { ...jar, arguments: args } } });
+
+  test.each([
+    ["plain", "EXACTLY_ONCE", isVersionAtLeast(version, 5, 3)],
+    ["unprotected", "EXACTLY_ONCE", false],
+    ["no-guarantee", "NONE", false],
+  ])("the %s program runs with %s, and its protection is %s", async (program, guarantee, splitBrainProtection) => {
+    const id = await rig.submit(await rig.prepare(running(program)));
+    const expected = { guarantee, splitBrainProtection, snapshotIntervalMillis: 10_000, suspendOnFailure: true };
+    expect((await rig.details(id)).config).toMatchObject(expected);
+    await rig.cancel(id);
+  });
 
   test("main may shut down all clients and call System.exit(0) after it has defined its job", async () => {
     const prepared = await rig.prepare(running("exit-with", "0"));

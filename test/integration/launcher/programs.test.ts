@@ -55,7 +55,18 @@ describe.each(enginesToTest())("on two members of %s that compress objects and e
   });
 
   test("an exactly-once JDBC sink is recognized although the pipeline is compressed", async () => {
-    expect((await rig.prepare(running("jdbc"))).report).toMatchObject({ xaSink: true });
+    const risks = [{ stage: "jdbcSink", kind: "JdbcWithoutXa" }];
+    expect((await rig.prepare(running("jdbc"))).report).toMatchObject({ xaSink: true, risks });
+  });
+
+  test.each([
+    ["plain-batch", {}, undefined],
+    ["plain", { processingGuarantee: "None" }, undefined],
+    ["plain-dag", {}, [{ stage: "numbers", kind: "UndecidedGuarantee" }]],
+  ] as const)("the %s program with the config %j gets no guarantee", async (program, config, risks) => {
+    const attempt = running(program);
+    const { report } = await rig.prepare({ ...attempt, spec: { ...attempt.spec, config } });
+    expect([report.guarantee, report.risks]).toEqual(["NONE", risks]);
   });
 
   test("the engine's rejection of a submission is reported", async () => {

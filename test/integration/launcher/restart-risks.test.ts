@@ -56,6 +56,7 @@ describe.each([...versions])("on %s", (version) => {
     ["timestamps after the source", "timestamps in the source", "TimestampsAfterSource", tooLow],
     ["unordered calls", "ordered calls", "UnorderedCalls", "300"],
     ["a parallel stage before a map", "a preserved order", "OvertakingUpdates", tooLow],
+    ["a plain function before a map", "the launcher's correction", "OvertakingUpdates", tooLow],
   ])("%s is named and goes wrong, unlike %s", (job, remedy, kind, result) => {
     expect(outcome(job)).toEqual({ result, kinds: [kind] });
     expect(outcome(remedy)).toEqual({ result: exact, kinds: [] });

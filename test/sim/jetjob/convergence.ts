@@ -16,7 +16,7 @@ import type { Job } from "../model/jobs.ts";
 import { isReady } from "./invariants.ts";
 import { droppedVertices, type JobHistory } from "./job-history.ts";
 import type { JobWorld } from "./job-world.ts";
-import { canBePrepared, mayFailToStart, requestedProgram, verticesOf } from "./programs.ts";
+import { canBePrepared, mayFailToStart, mustBeHeld, requestedProgram, verticesOf } from "./programs.ts";
 import { followRemedies } from "./remedies.ts";
 
 /** The cluster reports a job that hangs only after 30 minutes. */
@@ -89,6 +89,7 @@ function stateProblem({ base, foreignJobs }: JobWorld, history: JobHistory, jetJ
     Suspended: spec.suspend && (job === undefined || job.status === "SUSPENDED"),
     RolledBack: isRunning && deservesRollback(history, program),
     StateWouldBeDropped: wouldDropState(history, job),
+    FindingNotAccepted: isRunning && mustBeHeld(spec, history.jobs),
     NameInUse: job !== undefined && (foreignJobs.has(job.id) || history.wasLedgerDeleted),
   };
   return isJustified[outcomeOf(jetJob) ?? ""] ? undefined : `${program} is requested, and the job is ${job?.status}`;

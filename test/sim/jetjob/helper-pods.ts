@@ -17,7 +17,7 @@ import { ProgramAborted } from "../model/program-aborted.ts";
 import { isClosedToNewMembers, isSafe, type Subcluster } from "../model/subcluster.ts";
 import type { World } from "../world.ts";
 import type { JobRunner } from "./job-runner.ts";
-import { behaviorOf, programInStatement, verticesOf } from "./programs.ts";
+import { behaviorOf, programInStatement, risksOf, verticesOf } from "./programs.ts";
 
 export type HelperTrouble = "Evicted" | "PullFails" | "Unschedulable";
 
@@ -129,6 +129,7 @@ class HelperPod {
       ...(this.#option("statement") === undefined && { jobId: this.#runner.newJobId() }),
       ...(jarSha256 && { jarSha256 }),
       vertices: verticesOf(program),
+      risks: risksOf(program),
       guarantee: "EXACTLY_ONCE",
       snapshotIntervalMillis: snapshotInterval,
     });

@@ -8,7 +8,7 @@ import type { Deployment, JobState } from "../model/deployment.ts";
 import type { Command } from "./engine-clients.ts";
 import { droppedVertices, type JobHistory } from "./job-history.ts";
 import type { JobWorld } from "./job-world.ts";
-import { canBePrepared, mayFailToStart, requestedProgram, verticesOf } from "./programs.ts";
+import { canBePrepared, mayFailToStart, mustBeHeld, requestedProgram, risksOf, verticesOf } from "./programs.ts";
 
 /** A snapshot has committed the results of the input from one state to another. */
 interface Output {
@@ -101,7 +101,8 @@ const oneView: JobInvariant = {
 
 function stopsProgram({ spec, state, program: next }: JobHistory["requests"][number], program: string): boolean {
   const fits = spec.upgrade.mode === "FromScratch" || droppedVertices(state, verticesOf(next), spec).length === 0;
-  return spec.suspend || spec.startFrom !== undefined || (next !== program && canBePrepared(next) && fits);
+  const isUsable = canBePrepared(next) && !mustBeHeld(spec, [{ program }]);
+  return spec.suspend || spec.startFrom !== undefined || (next !== program && isUsable && fits);
 }
 
 const runningJobUntouched: JobInvariant = {
@@ -203,6 +204,15 @@ const onlyOwnJob: JobInvariant = {
   },
 };
 
+const findingsAccepted: JobInvariant = {
+  holds(_, { jobs, requests }) {
+    const risky = jobs.find(({ program }) => risksOf(program).length > 0);
+    return risky && !requests.some(({ spec }) => spec.acceptFindings)
+      ? `${risky.program} runs, although its finding was never accepted`
+      : undefined;
+  },
+};
+
 export const jobInvariants = {
   oneVersion,
   sentOnce,
@@ -216,6 +226,7 @@ export const jobInvariants = {
   readyIsAccurate,
   abandonedStateIsReported,
   onlyOwnJob,
+  findingsAccepted,
 };
 
 export type JobInvariantName = keyof typeof jobInvariants;

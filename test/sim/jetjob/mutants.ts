@@ -111,6 +111,24 @@ export const jetJobMutants: readonly JobMutant[] = [
     planJob: seeing(({ engine }) => ({ engine: { ...engine, statefulVertices: [] } })),
   },
   {
+    name: "a revision that adds a finding is not held back",
+    workload: "held finding",
+    caughtBy: "findingsAccepted",
+    planJob: seeing(({ engine }) => ({
+      engine: { ...engine, preparation: engine.preparation && { ...engine.preparation, risks: [] } },
+    })),
+  },
+  {
+    name: "a finding that the running job has holds back its upgrade",
+    workload: "accepted finding that an upgrade inherits",
+    caughtBy: "converges",
+    planJob: seeing(({ ledger }) => {
+      if (!ledger.job || ledger.rollout?.step !== "Preparing") return undefined;
+      const revision = { ...ledger.job.revision, risks: [] };
+      return { ledger: { ...ledger, job: { ...ledger.job, revision }, stable: revision } };
+    }),
+  },
+  {
     name: "the vertices are checked only after the job has been suspended",
     workload: "refused upgrade",
     caughtBy: "runningJobUntouched",

@@ -1,11 +1,14 @@
 /** The programs of simulated JetJobs. A program's name, such as `healthy_2`, is its behavior and a version number. */
 
 import type { JetJobSpec, JetJobSpecInput } from "../../../src/api/jetjob/jet-job.ts";
+import type { RestartRisk } from "../../../src/hazelcast/state-shape.ts";
 
 export type Behavior =
   | "healthy"
   /** A stateful stage has another name than in the other programs. */
   | "renamed"
+  /** The preparation reports a finding that holds back a revision. */
+  | "risky"
   /** The image cannot be pulled. */
   | "missing"
   /** The `main` method throws. */
@@ -25,6 +28,16 @@ export const behaviorOf = (program: string) => program.split("_")[0] as Behavior
 
 export function verticesOf(program: string): string[] {
   return ["source", behaviorOf(program) === "renamed" ? "total" : "count"];
+}
+
+export function risksOf(program: string): RestartRisk[] {
+  return behaviorOf(program) === "risky" ? [{ stage: "count", kind: "CollectionInKey" }] : [];
+}
+
+/** Whether the spec asks for a risky program without accepting it, although none of these earlier programs was risky. */
+export function mustBeHeld(spec: JetJobSpec, earlier: readonly { readonly program: string }[]): boolean {
+  const isRisky = (program: string) => risksOf(program).length > 0;
+  return isRisky(requestedProgram(spec)) && !spec.acceptFindings && !earlier.some(({ program }) => isRisky(program));
 }
 
 export function canBePrepared(program: string): boolean {

@@ -74,6 +74,24 @@ export const rollBackAsPrinted = (name: string): JobAction => ({
   },
 });
 
+export const acceptFindingAsPrinted = (name: string): JobAction => ({
+  message: `accepts the finding of ${name} with the command in its status`,
+  pause: [0, 0],
+  act(world) {
+    const patch = /--patch='(.*acceptFindings.*)'/.exec(world.jetJob(name)?.status?.blockedBy?.[0]?.command ?? "")?.[1];
+    if (patch !== undefined) editJob(world, name, () => JSON.parse(patch).spec);
+  },
+});
+
+export const withdrawAcceptances = (name: string): JobAction => ({
+  message: `removes spec.acceptFindings of ${name}`,
+  act: ({ base }) =>
+    void base.api.change("person", jetJobResource, name, (object) => {
+      const { acceptFindings: _, ...spec } = object.spec as unknown as JetJobSpec;
+      return { ...object, spec } as StoredObject;
+    }),
+});
+
 export const suspend = (name: string): JobAction => ({
   message: `sets spec.suspend of ${name}`,
   act: (world) => editJob(world, name, () => ({ suspend: true })),

@@ -6,6 +6,7 @@ import { crash, edit, heal, isSplit, isSteady, isStopped, restart, split } from 
 import { overwriteTag, troubleHelpers, useNoRegistry } from "./helper-actions.ts";
 import type { Behavior } from "./programs.ts";
 import {
+  acceptFindingAsPrinted,
   after,
   atStep,
   cancelByHand,
@@ -29,6 +30,7 @@ import {
   upgrade,
   whenBlockedBy,
   whenReady,
+  withdrawAcceptances,
 } from "./user-actions.ts";
 
 export interface JobWorkload {
@@ -85,6 +87,13 @@ export const jobWorkloads: readonly JobWorkload[] = [
     whenBlockedBy("a", "JobFailed", rollBackAsPrinted("a")),
   ]),
   story("refused upgrade", "StateWouldBeDropped", [upgrade("a", "renamed")]),
+  story("held finding", "FindingNotAccepted", [upgrade("a", "risky")]),
+  story("accepted finding that an upgrade inherits", "Ready", [
+    upgrade("a", "risky"),
+    whenBlockedBy("a", "FindingNotAccepted", acceptFindingAsPrinted("a")),
+    ready(withdrawAcceptances("a")),
+    upgrade("a", "risky"),
+  ]),
   story("state dropped on purpose", "Ready", [upgrade("a", "renamed", { dropStateOf: ["count"] })]),
   story("failing preparations", "Ready", [
     upgrade("a", "missing"),

@@ -115,6 +115,7 @@ function engineJob(job: Job, details: RawDetails | undefined, now: number): Engi
     details: {
       takesSnapshots: config.guarantee !== "NONE",
       snapshotIntervalMillis: config.snapshotIntervalMillis,
+      settings: { guarantee: config.guarantee, splitBrainProtection: config.splitBrainProtection },
       snapshot: record?.snapshot,
       recordedAt: record?.timestamp ?? 0,
       hasUnfinishedSnapshot: hasUnfinishedSnapshot(record),

@@ -58,10 +58,12 @@ export function launcherCommand({ cluster }: HelperContext, classPath: readonly 
   return ["bash", "-c", script, classPath.join(":"), ...options, "jetlauncher.Launcher"];
 }
 
-/** Aggregates are recognized by the names of the engine's lambdas, so an untested version could block a correct upgrade. */
+/** Stages are recognized by the names of the engine's classes, so an untested version could block or change a correct job. */
 function featureSwitches({ cluster: { spec }, engine }: HelperContext["cluster"]): string[] {
   const fromUser = (spec.jvm.options ?? []).filter((option) => /^-Djetoperator\.\w+=false$/.test(option));
-  return isTestedVersion(engine.version) ? fromUser : [...fromUser, "-Djetoperator.aggregates=false"];
+  return isTestedVersion(engine.version)
+    ? fromUser
+    : [...fromUser, "-Djetoperator.aggregates=false", "-Djetoperator.orderUpdates=false"];
 }
 
 export function launcherArguments(
@@ -123,6 +125,11 @@ function jarOptions({ job, cluster }: HelperContext, jar: NonNullable<Program["j
     "main-seconds": Math.min(maxMainSeconds, job.spec.upgrade.progressDeadlineSeconds),
     // Jet 4.5 always accepts uploads.
     "resource-upload": cluster.engine.line === "jet" || cluster.cluster.spec.resourceUpload,
+    // These apply to a streaming job, unless the manifest or the program has chosen.
+    "default-guarantee": guaranteeName.ExactlyOnce,
+    // Unless the job's quorum is lowered again, protection would prevent a scale-down, or stop the job after one.
+    "default-split-brain-protection":
+      cluster.engine.jobConfigUpdate && cluster.cluster.spec.jobs.quorumRefresh === "Automatic",
     argument: jar.arguments,
   };
 }

@@ -33,6 +33,7 @@ export const revisionSchema = z.object({
   vertices: z.array(z.string()).optional(),
   /** Empty for SQL, whose definitions are compared instead. Absent if an earlier operator prepared the revision. */
   shape: stateShapeSchema.optional(),
+  /** The findings. Absent if they are unknown. */
   risks: z.array(restartRiskSchema).optional(),
   /** The Kafka sources of a JAR that can skip records. */
   skippingSources: z.array(z.string()).optional(),

@@ -122,6 +122,8 @@ export interface EngineJob {
 export interface JobDetails {
   readonly takesSnapshots: boolean;
   readonly snapshotIntervalMillis: Millis;
+  /** Only the status uses them. A forecast does not know them. */
+  readonly settings?: { readonly guarantee: Preparation["guarantee"]; readonly splitBrainProtection: boolean };
   /** The job's last complete snapshot. It is read after the status, so for a SUSPENDED job it is the final one. */
   readonly snapshot: JobSnapshot | undefined;
   /** When the execution record last changed, by the master's clock. */

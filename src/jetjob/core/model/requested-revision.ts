@@ -25,7 +25,9 @@ export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger)
   const hash = programHash(program);
   const given = spec.startFrom && contentHash(spec.startFrom);
   const startFrom = given !== undefined && !ledger.usedStartFrom?.includes(given) ? given : undefined;
-  const request = contentHash([hash, startFrom, spec.upgrade, metadata.annotations?.[annotation.accept]]);
+  // Ledgers store this hash, so a field that is not set must not change it.
+  const acceptances = [metadata.annotations?.[annotation.accept], ...(spec.acceptFindings ?? [])];
+  const request = contentHash([hash, startFrom, spec.upgrade, ...acceptances]);
   const current = (ledger.job ?? ledger.saved)?.revision;
   const isSameProgram = hash === current?.hash;
   const restarts = current !== undefined && predatesRestart(ledger, current.number);

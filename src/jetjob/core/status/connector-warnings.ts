@@ -5,17 +5,19 @@ import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation, Preparation } from "../model/observation.ts";
 import type { Program } from "../model/program.ts";
+import { type Acceptances, isFindingAccepted } from "../plan/checks/findings-accepted.ts";
 import { type JobEffect, type JobEvent, warning } from "../plan/step/step.ts";
 
 type ConnectorWarning = JobEvent & { readonly message: string };
 
 /** Returns the event to record in addition to the step's own, once its effect has been executed. */
 export function connectorWarning(observation: JobObservation, effect: JobEffect): ConnectorWarning | undefined {
+  const { spec } = observation.jetJob;
   if (effect.kind === "CreateHelper" && effect.task.task === "prepare")
-    return inputWarning(describeSkippedInput(effect.task.program));
+    return inputWarning(describeSkippedInput(spec, effect.task.program));
   // The sources of a JAR are known only after its preparation.
   if (effect.kind === "Submit" && effect.preparation.guarantee !== "NONE")
-    return inputWarning(describeSkippingSources(effect.preparation));
+    return inputWarning(describeSkippingSources(spec, effect.preparation));
   const { ledger } = observation;
   const context = ledger.kind === "ledger" ? jobContext(observation, ledger.ledger) : undefined;
   const job = context?.ledger.job;
@@ -34,20 +36,30 @@ function inputWarning(message: string | undefined): ConnectorWarning | undefined
 const skippedInputRisk =
   "records that arrive during an upgrade, a restart or a stop are skipped in Kafka partitions from which the job has never read";
 
-/** A job without a guarantee saves no offsets at all, so the remedy would make it read everything again. */
-export function describeSkippedInput({ sql, config }: Pick<Program, "sql" | "config">): string | undefined {
-  if (!sql || config?.processingGuarantee === "None") return undefined;
-  const names = mappingsThatSkipRecords(sql.statement, sql.mappings ?? []);
-  if (names.length === 0) return undefined;
-  return `${skippedInputRisk}; set 'auto.offset.reset' = 'earliest' in spec.sql.mappings for ${names.join(", ")}`;
+const kind = "KafkaStartsAtLatest";
+
+function unaccepted(spec: Acceptances, sources: readonly string[]): string[] {
+  return sources.filter((stage) => !isFindingAccepted(spec, { kind, stage }));
 }
 
-export function describeSkippingSources({
-  skippingSources = [],
-}: Pick<Preparation, "skippingSources">): string | undefined {
-  if (skippingSources.length === 0) return undefined;
-  const names = skippingSources.map((name) => `"${withoutSecrets(name)}"`).join(", ");
-  return `${skippedInputRisk}; set auto.offset.reset to earliest in the properties or the data connection of ${names}`;
+/** A job without a guarantee saves no offsets at all, so the remedy would make it read everything again. */
+export function describeSkippedInput(
+  spec: Acceptances,
+  { sql, config }: Pick<Program, "sql" | "config">,
+): string | undefined {
+  if (!sql || config?.processingGuarantee === "None") return undefined;
+  const names = unaccepted(spec, mappingsThatSkipRecords(sql.statement, sql.mappings ?? []));
+  if (names.length === 0) return undefined;
+  return `${skippedInputRisk}; add "${kind}" to spec.acceptFindings, or set 'auto.offset.reset' = 'earliest' in spec.sql.mappings for ${names.join(", ")}`;
+}
+
+export function describeSkippingSources(
+  spec: Acceptances,
+  { skippingSources = [] }: Pick<Preparation, "skippingSources">,
+): string | undefined {
+  const names = unaccepted(spec, skippingSources).map((name) => `"${withoutSecrets(name)}"`);
+  if (names.length === 0) return undefined;
+  return `${skippedInputRisk}; add "${kind}" to spec.acceptFindings, or set auto.offset.reset to earliest in the properties or the data connection of ${names.join(", ")}`;
 }
 
 /** A failure alone does not count, because the job is resumed and then resolves its own transactions. */

@@ -2,38 +2,52 @@
 
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
-import { numberedStages } from "../../../hazelcast/state-shape.ts";
+import { numberedStages, type RestartRisk } from "../../../hazelcast/state-shape.ts";
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import type { JobObservation } from "../model/observation.ts";
+import { type Acceptances, openFindings } from "../plan/checks/findings-accepted.ts";
 import { type JobEffect, type JobEvent, warning } from "../plan/step/step.ts";
 import { describeSkippedInput, describeSkippingSources } from "./connector-warnings.ts";
-import { describeRisks } from "./restart-risks.ts";
 
 type ProgramWarning = JobEvent & { readonly message: string };
 type SubmitEffect = Extract<JobEffect, { kind: "Submit" }>;
 
 /** Returns the events to record in addition to the step's own, once its effect has been executed. */
-export function programWarnings({ cluster }: JobObservation, effect: JobEffect): ProgramWarning[] {
+export function programWarnings({ cluster, jetJob }: JobObservation, effect: JobEffect): ProgramWarning[] {
   if (effect.kind !== "Submit") return [];
-  const risks = describeRisks(effect.preparation.risks).map(({ reason, message }) => ({ ...warning(reason), message }));
+  const risks = describeFindings(jetJob.spec, effect.preparation.risks).map(({ reason, message }) => ({
+    ...warning(reason),
+    message,
+  }));
   return [...risks, ...unnamedStages(effect), ...(cluster?.lacksJobClassesPatch ? unprotectedClasses(effect) : [])];
 }
 
 /** Returns the warnings that hold for as long as the current revision has a job, whereas their events expire. */
-export function lastingWarnings({ job, programs }: JobLedger): Pick<JetJobStatus, "warnings"> {
+export function lastingWarnings(spec: Acceptances, { job, programs }: JobLedger): Pick<JetJobStatus, "warnings"> {
   if (!job || job.completed) return {};
   const { revision } = job;
   const program = programs[revision.hash];
   const skipped =
-    revision.takesSnapshots && (describeSkippingSources(revision) ?? (program && describeSkippedInput(program)));
+    revision.takesSnapshots &&
+    (describeSkippingSources(spec, revision) ?? (program && describeSkippedInput(spec, program)));
   const warnings = [
     ...(skipped ? [{ reason: "InputMayBeSkipped", message: skipped }] : []),
-    ...describeRisks(revision.risks),
+    ...describeFindings(spec, revision.risks),
   ]
     .slice(0, statusLimit.jobs)
     .map(({ reason, message }) => ({ reason, message: truncateText(message, statusLimit.text) }));
   return warnings.length > 0 ? { warnings } : {};
+}
+
+function describeFindings(spec: Acceptances, risks: readonly RestartRisk[] | undefined) {
+  return openFindings(spec, risks).map(({ kind, name, observed, remedy }) => {
+    const reason = kind === "SourceWithoutReplay" ? "InputMayBeSkipped" : "ResultsMayChange";
+    return {
+      reason,
+      message: `${observed}; ${remedy}; or add ${JSON.stringify(name)} to spec.acceptFindings`,
+    } as const;
+  });
 }
 
 function unprotectedClasses({ preparation: { compactClasses = [] } }: SubmitEffect): ProgramWarning[] {

@@ -39,11 +39,11 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     phase,
     ...(jobStatus && { jobStatus }),
     ...describeLedger(ledger),
-    ...lastingWarnings(ledger),
+    ...lastingWarnings(jetJob.spec, ledger),
     ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),
     ...(flow && { flow }),
-    inEffect: { deletionPolicy: deletionPolicyInEffect(observation) },
+    inEffect: { ...describeSettings(observation, ledger, owned), deletionPolicy: deletionPolicyInEffect(observation) },
     ...describeRollout(ledger, blocker),
     ...(lock && { lockRequest: { token: lock.token, since: apiTime(lock.since) } }),
     ...(blocker && { blockedBy }),
@@ -146,6 +146,23 @@ function describeSnapshot(
   if (isRecent && owned?.status === "RUNNING" && !blockage && !status?.flow?.blocked) return previous;
   const durationMillis = Math.max(0, stats.endedAt - stats.startedAt);
   return { completedAt: toApiTimestamp(stats.endedAt), bytes: stats.bytes, durationMillis };
+}
+
+const guaranteeNames = { EXACTLY_ONCE: "ExactlyOnce", AT_LEAST_ONCE: "AtLeastOnce", NONE: "None" } as const;
+
+/** The engine knows the settings also of a job that was adopted. They stay in the status while it cannot be asked. */
+function describeSettings(
+  { jetJob: { status } }: JobObservation,
+  { job }: JobLedger,
+  owned: EngineJob | undefined,
+): JetJobStatus["inEffect"] {
+  const { settings, takesSnapshots, snapshotIntervalMillis = 0 } = owned?.details ?? {};
+  if (!settings) return job && status?.jobId === job.id ? status.inEffect : undefined;
+  return {
+    processingGuarantee: guaranteeNames[settings.guarantee],
+    splitBrainProtection: settings.splitBrainProtection,
+    ...(takesSnapshots && { snapshotIntervalSeconds: Math.ceil(snapshotIntervalMillis / 1_000) }),
+  };
 }
 
 function apiTime(time: string): string {

@@ -8,6 +8,8 @@ import com.hazelcast.jet.config.JobConfig;
 import com.hazelcast.nio.serialization.DataSerializable;
 import com.hazelcast.nio.serialization.Portable;
 import java.io.Externalizable;
+import java.io.IOException;
+import java.io.NotSerializableException;
 import java.io.Serializable;
 import java.lang.invoke.MethodType;
 import java.lang.reflect.Field;
@@ -81,6 +83,24 @@ public final class ClassFields {
             }
         }
         return null;
+    }
+
+    /** Returns the class in a new state that a snapshot cannot save, or null. Compact classes have their own check. */
+    String unserializable(Object state) throws IOException {
+        Class<?> type = state.getClass();
+        if (!isSavedByField(type) || isCompact(type)) return null;
+        try {
+            CompactClasses.reachable(state, any -> true);
+        } catch (NotSerializableException e) {
+            return e.getMessage();
+        }
+        // A field may get its value only with the first item.
+        return nestedFields(type).values().stream()
+                .map(Field::getType)
+                .filter(held -> isSavedByField(held) && !isAny(held, Serializable.class))
+                .map(Class::getName)
+                .findFirst()
+                .orElse(null);
     }
 
     /** Returns a field of a new state whose ordered collection Compact serialization restores as a hashed one, or null. */

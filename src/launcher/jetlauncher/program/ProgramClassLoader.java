@@ -42,7 +42,7 @@ public final class ProgramClassLoader extends URLClassLoader {
         return own != null && used != null && !Arrays.equals(read(own.openConnection()), read(used.openConnection()));
     }
 
-    private static byte[] read(URLConnection entry) throws IOException {
+    static byte[] read(URLConnection entry) throws IOException {
         try (InputStream content = entry.getInputStream()) {
             ByteArrayOutputStream bytes = new ByteArrayOutputStream();
             IOUtil.drainTo(content, bytes);

@@ -18,7 +18,7 @@ import java.util.function.Predicate;
 
 /**
  * Finds the stages of a JAR's job whose results a restart or a restore can change. A new kind needs a line in one of the
- * {@code check} methods, its text in {@code restart-risks.ts}, and a row in {@code restart-warnings.md}.
+ * {@code check} methods, its name in {@code findings.ts}, its text in {@code finding-kinds.ts}, and a row in {@code restart-warnings.md}.
  */
 public final class RestartRisks {
     private static final String KAFKA_SOURCE = "KafkaProcessors|StreamKafkaP";
@@ -49,12 +49,18 @@ public final class RestartRisks {
             if (config.getProcessingGuarantee() == ProcessingGuarantee.NONE) return null;
             for (Stage stage : stages) {
                 search.checkInput(stage);
-                search.checkOutput(stage, pipelineOrDag);
+                search.checkOutput(stage, stages, pipelineOrDag);
             }
             // These come last, because they wait for the program's code and for the cluster.
             for (Stage stage : stages) search.checkState(stage, pipelineOrDag, new ClassFields(config, program));
             for (Stage stage : stages)
                 search.addSubject(stage, "JournalOfAnotherJob", () -> journal(stage, isOutputOfAnotherJob));
+            if (config.getProcessingGuarantee() != ProcessingGuarantee.EXACTLY_ONCE) return null;
+            for (Stage stage : stages) {
+                search.add(
+                        stage, "KafkaTransactionTimeout", () -> TransactionalSinks.outlastsKafkaTimeout(stage, config));
+                search.add(stage, "JdbcWithoutXa", () -> TransactionalSinks.lacksXa(stage));
+            }
             return null;
         });
         return new ArrayList<>(search.risks);
@@ -63,7 +69,10 @@ public final class RestartRisks {
     private void checkInput(Stage stage) {
         boolean readsInput = readsInput(stage);
         // The builder's constructor makes the default snapshot functions.
-        add(stage, "SourceWithoutSnapshot", () -> readsInput && stage.uses("SourceBuilder\\.new"));
+        addSubject(
+                stage,
+                "SourceWithoutSnapshot",
+                () -> readsInput && stage.uses("SourceBuilder\\.new") ? stateBehind(stage) : null);
         add(
                 stage,
                 "SourceWithoutReplay",
@@ -87,15 +96,14 @@ public final class RestartRisks {
                         && stage.feeds(RestartRisks::dropsLateEvents));
     }
 
-    private void checkOutput(Stage stage, Object pipeline) {
+    private void checkOutput(Stage stage, List<Stage> stages, Object pipeline) {
         add(stage, "RepeatedUpdates", () -> stage.uses(UPDATING_SINK) && !keepsExtreme(stage));
         add(stage, "RepeatedItems", () -> stage.uses("WriteListPSupplier"));
         add(
                 stage,
                 "OvertakingUpdates",
-                () -> stage.uses("WriteMapP")
-                        && stage.follows(state -> isSpreadBetween(state, stage))
-                        && !((Pipeline) pipeline).isPreserveOrder());
+                () -> !OrderedUpdates.parallelStagesBefore(stage, stages, (Pipeline) pipeline)
+                        .isEmpty());
         add(stage, "UnorderedCalls", () -> stage.uses(UNORDERED_CALLS));
     }
 
@@ -114,6 +122,7 @@ public final class RestartRisks {
                 stage,
                 "UnsupportedField",
                 () -> classes.unsupportedField(StateShape.newState(transform).getClass()));
+        addSubject(stage, "UnserializableState", () -> classes.unserializable(StateShape.newState(transform)));
         addSubject(stage, "TransientField", () -> classes.transientValue(StateShape.newState(transform)));
         addSubject(stage, "OrderedCollectionInState", () -> classes.orderedCollection(StateShape.newState(transform)));
     }
@@ -121,6 +130,16 @@ public final class RestartRisks {
     /** The engine's test sources invent their items, so there is no input to miss or to catch up with. */
     private static boolean readsInput(Stage stage) {
         return stage.is("StreamSource") && !stage.uses("TestSources");
+    }
+
+    /** Returns a stateful stage that the source feeds, or an empty string. */
+    private static String stateBehind(Stage source) {
+        return source.later()
+                .filter(stage -> StateShape.isStateful(stage.definition))
+                .map(stage -> stage.name)
+                .sorted()
+                .findFirst()
+                .orElse("");
     }
 
     private static boolean isInStream(Stage stage) {
@@ -159,28 +178,12 @@ public final class RestartRisks {
                         || isRebalanced(earlier)
                         || earlier.uses(UNORDERED_CALLS)
                         || StateShape.isStateful(earlier.definition)
-                        || (isRoundRobin(earlier) && !pipeline.isPreserveOrder()));
-    }
-
-    /** Whether this is the sink's last stateful stage, and its results for one key reach the sink by several ways. */
-    private static boolean isSpreadBetween(Stage state, Stage sink) {
-        Predicate<Stage> isOnTheWay = stage -> stage.feeds(sink::equals);
-        return state.is(".*Stateful")
-                && !state.feeds(isOnTheWay.and(stage -> StateShape.isStateful(stage.definition)))
-                && state.feeds(isOnTheWay.and(RestartRisks::isRoundRobin));
+                        || (OrderedUpdates.isRoundRobin(earlier) && !pipeline.isPreserveOrder()));
     }
 
     private static boolean isRebalanced(Stage stage) {
         Transform transform = (Transform) stage.definition;
         return !transform.upstream().isEmpty() && transform.shouldRebalanceInput(0);
-    }
-
-    private static boolean isRoundRobin(Stage stage) {
-        Transform transform = (Transform) stage.definition;
-        if (!stage.is("Map|FlatMap|Processor|Merge|HashJoin")) return false;
-        return transform.shouldRebalanceInput(0)
-                ? transform.partitionKeyFnForInput(0) == null
-                : transform.localParallelism() != 1;
     }
 
     /** Merging a value twice does not change a maximum or a minimum. */

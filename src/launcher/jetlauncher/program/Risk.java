@@ -5,7 +5,7 @@ import com.hazelcast.internal.json.JsonObject;
 /** A stage whose results a restart or a restore can change. */
 public final class Risk {
     public final String stage;
-    /** A key of the table in {@code restart-risks.ts}, which has the texts. Ledgers store it, so it must not change. */
+    /** A key of the table in {@code finding-kinds.ts}. Ledgers and manifests have it, so it must not change. */
     public final String kind;
     /** The field, class or map at fault, or an empty string. */
     public final String subject;

@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * A stage of a pipeline, or a vertex of a hand-built DAG. Names are the user's choice, so a stage is recognized by the
@@ -94,6 +95,10 @@ final class Stage {
 
     boolean follows(Predicate<Stage> earlier) {
         return before.stream().anyMatch(earlier);
+    }
+
+    Stream<Stage> later() {
+        return after.stream();
     }
 
     boolean feeds(Predicate<Stage> later) {

@@ -47,6 +47,26 @@ public final class Program {
                 jet.shutdown();
                 jet.getHazelcastInstance().shutdown();
                 break;
+            case "plain":
+                jet.newJob(counting(null));
+                break;
+            case "plain-dag":
+                jet.newJob(counting(null).toDag());
+                break;
+            case "plain-batch":
+                Pipeline batch = Pipeline.create();
+                batch.readFrom(Sources.map("arguments")).writeTo(Sinks.noop());
+                jet.newJob(batch);
+                break;
+            case "unprotected":
+                JobConfig unprotected = new JobConfig();
+                JobConfig.class.getMethod("setSplitBrainProtection", boolean.class).invoke(unprotected, false);
+                new JobConfig().setProcessingGuarantee(ProcessingGuarantee.NONE);
+                jet.newJob(counting(null), unprotected);
+                break;
+            case "no-guarantee":
+                jet.newJob(counting(null), new JobConfig().setProcessingGuarantee(ProcessingGuarantee.NONE));
+                break;
             case "own-jar":
                 jet.newJob(counting(null), config.addJar(Program.class.getProtectionDomain().getCodeSource().getLocation()));
                 break;

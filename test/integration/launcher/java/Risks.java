@@ -269,6 +269,13 @@ public class Risks {
             }).writeTo(Sinks.map("out"));
             print(isOrdered ? "a preserved order" : "a parallel stage before a map", afterRestart());
         }
+        for (boolean isCorrected : List.of(false, true)) {
+            // The flatMap holds a result back without blocking its thread, which other processors may share.
+            numbers().rollingAggregate(counting()).flatMap(count -> Traversers.traverseStream(
+                    LongStream.range(0, count == 199 ? 300_000 : 1).mapToObj(copy -> entry(0, count)))).writeTo(Sinks.map("out"));
+            if (isCorrected) OrderedUpdates.correct(pipeline);
+            print(isCorrected ? "the launcher's correction" : "a plain function before a map", afterRestart());
+        }
     }
 
     static void statements() throws Exception {

@@ -23,12 +23,14 @@ import com.hazelcast.jet.pipeline.StreamStage;
 import com.hazelcast.jet.pipeline.test.TestSources;
 import com.hazelcast.partition.PartitionAware;
 import java.io.Serializable;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import javax.sql.XADataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -159,6 +161,18 @@ class RestartRisksTest {
     }
 
     @Test
+    void ordersOnlyPlainFunctionsWhoseParallelismWasNotChosen() {
+        StreamStage<Map.Entry<Long, Long>> totals =
+                events().groupingKey(Map.Entry::getKey).rollingAggregate(counting());
+        totals.filter(total -> true).map(total -> total).writeTo(Sinks.map("plain"));
+        totals.map(total -> total).setLocalParallelism(4).writeTo(Sinks.map("chosen"));
+        totals.mapUsingService(ServiceFactories.sharedService(context -> 0), (service, total) -> total)
+                .writeTo(Sinks.map("service"));
+        OrderedUpdates.correct(pipeline);
+        assertRisks("mapSink(chosen) OvertakingUpdates", "mapSink(service) OvertakingUpdates");
+    }
+
+    @Test
     void findsTheSinkOfAHandBuiltDag() {
         DAG dag = new DAG();
         dag.newVertex("list", SinkProcessors.writeListP("all"));
@@ -180,6 +194,47 @@ class RestartRisksTest {
     void findsATransientNumberInAState() {
         events().mapStateful(Counter::new, (state, event) -> state.count++).setName("count");
         assertRisks("count TransientField");
+    }
+
+    @Test
+    void findsStateThatCannotBeSaved() {
+        events().mapStateful(Plain::new, (state, event) -> event).setName("plain");
+        events().mapStateful(Holder::new, (state, event) -> event).setName("holder");
+        events().mapStateful(Tagged::new, (state, event) -> event).setName("tagged");
+        assertRisks("plain UnserializableState", "holder UnserializableState");
+    }
+
+    @Test
+    void findsAnExactlyOnceJdbcSinkWithoutXa() {
+        events().writeTo(Sinks.jdbc("", "jdbc:none", (row, event) -> {})).setName("url");
+        events().writeTo(Sinks.jdbcBuilder()
+                .updateQuery("")
+                .jdbcUrl("jdbc:none")
+                .bindFn((row, event) -> {})
+                .exactlyOnce(false)
+                .build());
+        events().writeTo(Sinks.jdbc("", RestartRisksTest::xaSource, (row, event) -> {}));
+        assertRisks("url JdbcWithoutXa");
+        config.setProcessingGuarantee(ProcessingGuarantee.AT_LEAST_ONCE);
+        assertRisks();
+    }
+
+    private static XADataSource xaSource() {
+        return (XADataSource) Proxy.newProxyInstance(
+                RestartRisksTest.class.getClassLoader(),
+                new Class<?>[] {XADataSource.class},
+                (source, method, arguments) -> null);
+    }
+
+    @Test
+    void namesTheStateBehindASourceWithoutAPosition() {
+        StreamStage<Object> items = pipeline.readFrom(SourceBuilder.stream("own", context -> 0)
+                        .fillBufferFn((state, buffer) -> {})
+                        .build())
+                .withoutTimestamps();
+        assertEquals("", RestartRisks.of(pipeline, config).get(0).subject);
+        items.rollingAggregate(counting()).setName("count");
+        assertEquals("count", RestartRisks.of(pipeline, config).get(0).subject);
     }
 
     @Test
@@ -205,8 +260,14 @@ class RestartRisksTest {
         return risks.stream().map(risk -> risk.stage + " " + risk.kind).collect(toList());
     }
 
-    static class Counter {
+    static class Counter implements Serializable {
         transient long count;
+    }
+
+    static class Plain {}
+
+    static class Holder implements Serializable {
+        Plain later;
     }
 
     static class Tagged implements Serializable {

@@ -33,6 +33,21 @@ describe("the guarantee and the split-brain protection", () => {
   });
 });
 
+describe("--accept-finding", () => {
+  test("fills spec.acceptFindings, and ends the warning of a dry run", async () => {
+    const names = ["KafkaStartsAtLatest:a", "StreamingInsert"];
+    const flags = names.map((name) => `--accept-finding=${name}`);
+    const { printed, errors } = await submit(`CREATE MAPPING a TYPE Kafka; ${job}`, ...flags);
+    expect(parse(printed).spec.acceptFindings).toEqual(names);
+    expect(errors).not.toContain("Warning");
+  });
+
+  test("lists the names after a mistake", async () => {
+    const errors = naming("--accept-finding", "Repeated", "RepeatedItems");
+    expect(await submit(job, "--accept-finding=Repeated")).toMatchObject({ code: 2, errors });
+  });
+});
+
 describe("a script that changes data", () => {
   /** Returns the arguments and the input that a shell gives to each printed command. */
   const pasted = (errors: string) =>

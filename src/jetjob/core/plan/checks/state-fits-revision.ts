@@ -44,14 +44,17 @@ function keepsGuarantee(context: RolloutContext, preparation: Preparation): JobB
   const observed = missingGuarantee(context, preparation);
   if (observed === undefined) return undefined;
   const isFromSnapshot = context.rollout.start.kind === "Snapshot";
+  const laterUpgrades =
+    preparation.guarantee === "NONE"
+      ? "set spec.config.processingGuarantee for future upgrades"
+      : "the new revision has a guarantee, so later upgrades keep the state";
   return {
     check: "NoGuarantee",
     observed,
     needed: "a snapshot of the old revision and a processing guarantee in the new one, in order to keep the state",
     remedy: isFromSnapshot
       ? "set spec.config.processingGuarantee"
-      : "set spec.config.processingGuarantee for future upgrades; the command starts only this revision without state, " +
-        "whereas spec.upgrade.mode FromScratch applies to all later ones too",
+      : `${laterUpgrades}; the command starts only this revision without state, whereas spec.upgrade.mode FromScratch applies to all later ones too`,
     command: isFromSnapshot ? undefined : startEmptyCommand(context),
   };
 }

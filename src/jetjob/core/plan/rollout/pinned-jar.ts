@@ -10,13 +10,16 @@ import { nextAttempt } from "./transitions.ts";
 /** A revision that has run before is prepared from the same jar, even if its tag or ConfigMap has changed since. */
 export function pinnedProgram({ ledger, rollout: { revision, kind } }: RolloutContext): Program {
   const program = ledger.programs[revision.hash] ?? {};
-  return kind === "Rollback" || kind === "Resubmit" ? withJarOf(revision, program) : program;
+  return kind === "Rollback" || kind === "Resubmit" ? asItRan(revision, program) : program;
 }
 
-export function withJarOf({ jarSha256: sha256, pinnedImage: image }: Revision, program: Program): Program {
+/** A revision that ran without a guarantee does not get the default one, with which it might fail. */
+export function asItRan(revision: Revision, program: Program): Program {
   if (!program.jar) return program;
+  const { jarSha256: sha256, pinnedImage: image, takesSnapshots } = revision;
   return {
     ...program,
+    ...(takesSnapshots === false && { config: { ...program.config, processingGuarantee: "None" } }),
     jar: { ...program.jar, ...(sha256 && { sha256 }), ...(image && program.jar.image && { image }) },
   };
 }

@@ -8,6 +8,7 @@ import { findHelper, type RolloutContext, timeOf } from "../../model/job-context
 import type { EngineJob, HelperFacts, Preparation } from "../../model/observation.ts";
 import { isPrivateJar } from "../../model/program.ts";
 import { heldByCluster } from "../checks/cluster-available.ts";
+import { findingsAccepted } from "../checks/findings-accepted.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
 import { droppedStages, stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { uploadFits, uploadLimit } from "../checks/upload-fits.ts";
@@ -184,7 +185,7 @@ function describeTransientFailure({ now }: RolloutContext, failure: RolloutFailu
 
 function proceedIfReady(context: RolloutContext, preparation: Preparation): JobStep {
   const { rollout, active } = context;
-  const refusal = stateFitsRevision(context, preparation);
+  const refusal = findingsAccepted(context, preparation) ?? stateFitsRevision(context, preparation);
   // An acceptance is asked for only once, so it is awaited instead of being replaced by a rollback.
   if (refusal) return (!refusal.acceptance && rollBackIfIdle(context, refusal.observed)) || waitFor(refusal);
   const backOff = rollout.failure?.reason === "CopyFailed" ? waitForRetry(context, rollout.failure) : undefined;
@@ -253,7 +254,7 @@ function preparedRevision(
     ...(packages && { packages: [...packages] }),
     xaSink,
     shape,
-    risks: found.risks && [...found.risks],
+    risks: [...(found.risks ?? [])],
     skippingSources: found.skippingSources && [...found.skippingSources],
     initialSnapshot,
     droppedStages: dropped.length > 0 ? dropped : undefined,

@@ -12,7 +12,7 @@ import type { RolloutContext } from "../../model/job-context.ts";
 import type { ClusterFacts, HelperFacts, JobObservation } from "../../model/observation.ts";
 import { requestedRevision } from "../../model/requested-revision.ts";
 import { act, type JobStep } from "../step/step.ts";
-import { withJarOf } from "./pinned-jar.ts";
+import { asItRan } from "./pinned-jar.ts";
 import { nextAttempt } from "./transitions.ts";
 
 /** The deadline of a helper counts from its creation, and half of it must remain for the preparation. */
@@ -29,7 +29,7 @@ export function startStandbyPreparation({ jetJob, cluster }: JobObservation, led
   const task = {
     task: "prepare",
     attempt,
-    program: differs ? program : withJarOf(job.revision, program),
+    program: differs ? program : asItRan(job.revision, program),
     isStandby: true,
   } as const;
   const inputs = inputsOf(cluster, task);

@@ -157,9 +157,22 @@ test("of the members' variables, the pod gets only those that extend the class p
 
 test.each([
   ["5.7.0", [], []],
-  ["5.10.0", [], ["-Djetoperator.aggregates=false"]],
+  ["5.10.0", [], ["-Djetoperator.aggregates=false", "-Djetoperator.orderUpdates=false"]],
   ["5.7.0", ["-Djetoperator.inspectJobs=false", "-Dother=false"], ["-Djetoperator.inspectJobs=false"]],
 ])("on %s with the members' options %j, the launcher gets the switches %j", (version, options, expected) => {
   const { command } = mainOf({ spec: { jar }, version, cluster: { jvm: { options } } });
   expect(command?.filter((word) => word.endsWith("=false"))).toEqual(expected);
 });
+
+test.each([
+  ["5.7.0", "Automatic", true],
+  ["5.7.0", "Refuse", false],
+  ["5.2.5", "Automatic", false],
+] as const)(
+  "on %s with quorumRefresh %s, the default of split-brain protection is %s",
+  (version, quorumRefresh, expected) => {
+    const spec = { jar: { image: "example/fraud:1", path: "/fraud.jar" } };
+    const job = prepareJob(...preparationInputs({ spec, version, cluster: { jobs: { quorumRefresh } } }));
+    expect(job.spec?.template.spec?.containers[0]?.args).toContain(`--default-split-brain-protection=${expected}`);
+  },
+);

@@ -1,12 +1,13 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
+import { findingKinds } from "../../../../../src/api/jetjob/findings.ts";
 import type { JobObservation, Preparation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
+import { findingTexts } from "../../../../../src/jetjob/core/plan/step/finding-kinds.ts";
 import { programWarnings } from "../../../../../src/jetjob/core/status/program-warnings.ts";
-import { riskTexts } from "../../../../../src/jetjob/core/status/restart-risks.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
 import { created, edit, jar } from "../job-fixture.ts";
-import { run, runUntil, settle } from "../run-planner.ts";
+import { commands, run, runUntil, settle } from "../run-planner.ts";
 
 function warnings(prepared: JobObservation) {
   return run(prepared).flatMap((observation) => {
@@ -59,7 +60,7 @@ describe("restart risks", () => {
   const statusOf = (observation: JobObservation) => buildJobStatus(observation, planJob(observation));
   const deploying = (preparation: Partial<Preparation>) =>
     edit(runUntil("wait WaitingForLock", created), { preparation });
-  const risks = [{ stage: "count", kind: "CollectionInKey", subject: "shop.Key.tags" }];
+  const risks = [{ stage: "count", kind: "TransientField", subject: "shop.Key.tags" }];
 
   test("are events, and stay in the status of a stable job until a revision has none", () => {
     const expected = [{ reason: "ResultsMayChange", message: expect.stringMatching(/"count".*shop\.Key\.tags/) }];
@@ -80,16 +81,36 @@ describe("restart risks", () => {
       ]);
   });
 
+  test.each([
+    [["TransientField:count", "KafkaStartsAtLatest:sales"], 0],
+    [["TransientField", "KafkaStartsAtLatest"], 0],
+    [["TransientField:other", "KafkaStartsAtLatest:other", "RepeatedItems"], 2],
+  ])("that %j accepts leave the events and the status, without a restart", (acceptFindings, left) => {
+    const first = deploying({ risks, skippingSources: ["sales"] });
+    const accepting = { spec: { acceptFindings } };
+    expect(warnings(edit(first, accepting))).toHaveLength(left / 2);
+    expect(commands(settle(first), accepting)).toEqual(["done"]);
+    expect(statusOf(edit(settle(first), accepting)).warnings ?? []).toHaveLength(left);
+  });
+
   test("of an unknown kind are left out", () => {
     expect(warnings(deploying({ risks: [{ stage: "count", kind: "toString" }] }))).toEqual([]);
   });
 
+  test("are each explained in the manual", () => {
+    const manual = readFileSync(new URL("../../../../../docs/guide/restart-warnings.md", import.meta.url), "utf8");
+    for (const kind of findingKinds) {
+      const harm = kind === "KafkaStartsAtLatest" ? "Possible" : findingTexts[kind]("subject").harm;
+      expect(manual).toContain(`| \`${kind}\` | ${harm === "Possible" ? "Warning" : "Held"}`);
+    }
+  });
+
   test("have a text for exactly the kinds that the launcher reports", () => {
-    const kinds = ["StoredPlan", "program/RestartRisks"]
+    const kinds = ["StoredPlan", "program/RestartRisks", "program/JobInput"]
       .map((name) =>
         readFileSync(new URL(`../../../../../src/launcher/jetlauncher/${name}.java`, import.meta.url), "utf8"),
       )
-      .flatMap((source) => source.match(/(?<=\(\s*(?:stage|vertex),\s*")\w+/g));
-    expect(new Set(kinds)).toEqual(new Set(Object.keys(riskTexts)));
+      .flatMap((source) => source.match(/(?<=(?:\(\s*(?:stage|vertex)|\.name),\s*")\w+/g));
+    expect(new Set(kinds)).toEqual(new Set(Object.keys(findingTexts)));
   });
 });

@@ -31,7 +31,10 @@ test("on members without the patch, a stop and start comes before an edit of the
 
 test.each(["compact-lookup", "state"])("an unsupported field replaces the advice for the error %s", (name) => {
   const risks = [{ stage: "count", kind: "UnsupportedField", subject: "shop.Total.at (java.time.Instant)" }];
-  const submitted = runUntil("wait Verifying", prepared, { preparation: { risks } });
+  const submitted = runUntil("wait Verifying", prepared, {
+    preparation: { risks },
+    spec: { acceptFindings: ["UnsupportedField"] },
+  });
   for (const situation of [submitted, settle(submitted)]) {
     const { remedy } = blockerOf(settle(situation, { job: failed(errors[name]) }));
     expect(remedy).toContain("shop.Total.at");

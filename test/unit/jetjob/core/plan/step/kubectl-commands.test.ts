@@ -20,6 +20,7 @@ function runRemedy(observation: JobObservation): JobObservation {
 }
 
 test.each([
+  "FindingNotAccepted",
   "NameInUse",
   "NoGuarantee",
   "SnapshotDamaged",

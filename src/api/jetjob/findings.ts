@@ -1,0 +1,52 @@
+/** The names of what a preparation can find in a program, and the field that accepts them. */
+
+import * as z from "zod";
+import { listSet, text } from "../common/reusable-field-schemas.ts";
+
+/** Manifests have these names, so a name stays valid even after its cause has been corrected. */
+export const findingKinds = [
+  "BatchSourceInStream",
+  "CollectionInKey",
+  "DistinctInWindow",
+  "GeneratedStream",
+  "IdleKafkaPartition",
+  "IdleKafkaPartitionInSql",
+  "IngestionTime",
+  "JdbcWithoutXa",
+  "JournalOfAnotherJob",
+  "KafkaStartsAtLatest",
+  "KafkaTransactionTimeout",
+  "OrderedCollectionInState",
+  "OvertakingUpdates",
+  "PartitionAwareKey",
+  "RepeatedItems",
+  "RepeatedUpdates",
+  "ShadowedClass",
+  "SinkFunctionInJar",
+  "SourceWithoutReplay",
+  "SourceWithoutSnapshot",
+  "StreamingInsert",
+  "TimeoutInBacklog",
+  "TimestampsAfterSource",
+  "TransientField",
+  "UndecidedGuarantee",
+  "UnkeyedJoin",
+  "UnkeyedWindow",
+  "UnorderedCalls",
+  "UnserializableState",
+  "UnsupportedField",
+] as const;
+
+export type FindingKind = (typeof findingKinds)[number];
+
+export const acceptedFinding = text(256, `^(${findingKinds.join("|")})(:[ -~]+)?$`);
+
+export const acceptFindings = z
+  .array(acceptedFinding)
+  .max(64)
+  .meta({
+    ...listSet,
+    description:
+      "The [findings](../guide/restart-warnings.md) that are intended, each as `NAME:STAGE`, or as `NAME` for all stages. " +
+      "An accepted finding neither holds back a revision nor appears in `status.warnings`. A change does not restart the job.",
+  });

@@ -1,0 +1,81 @@
+/** Holds back a revision that adds a stage which is known to fail or to give wrong results, until the user accepts it. */
+
+import { acceptedFinding } from "../../../../api/jetjob/findings.ts";
+import type { JetJobSpec } from "../../../../api/jetjob/jet-job.ts";
+import type { RestartRisk } from "../../../../hazelcast/state-shape.ts";
+import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
+import type { Revision } from "../../ledger/ledger.ts";
+import type { RolloutContext } from "../../model/job-context.ts";
+import type { Preparation } from "../../model/observation.ts";
+import { type FindingText, findingTexts } from "../step/finding-kinds.ts";
+import { patchJobCommand } from "../step/kubectl-commands.ts";
+import type { JobBlocker } from "../step/step.ts";
+
+export type Acceptances = Pick<JetJobSpec, "acceptFindings">;
+
+interface Finding extends RestartRisk, FindingText {
+  /** The entry of `spec.acceptFindings` that accepts it. */
+  readonly name: string;
+  readonly observed: string;
+}
+
+export function isFindingAccepted({ acceptFindings = [] }: Acceptances, { kind, stage }: RestartRisk): boolean {
+  return acceptFindings.includes(kind) || acceptFindings.includes(`${kind}:${stage}`);
+}
+
+/** Describes the findings that are not accepted. A stored kind that no longer has a text is left out. */
+export function openFindings(spec: Acceptances, risks: readonly RestartRisk[] = []): Finding[] {
+  return risks.flatMap((risk) => {
+    const { stage, kind, subject = "" } = risk;
+    if (!hasText(kind) || isFindingAccepted(spec, risk)) return [];
+    const text = findingTexts[kind](subject);
+    const shown = withoutSecrets(stage);
+    const name = (shown === stage && acceptedFinding.safeParse(`${kind}:${stage}`).data) || kind;
+    return [{ ...risk, ...text, name, observed: `the stage "${shown}" ${text.effect}` }];
+  });
+}
+
+function hasText(kind: string): kind is keyof typeof findingTexts {
+  return Object.hasOwn(findingTexts, kind);
+}
+
+/** A rollback and a resubmission bring back what has run before, and no job runs while they wait. */
+export function findingsAccepted(context: RolloutContext, preparation: Preparation): JobBlocker | undefined {
+  const { jetJob, ledger, rollout, active } = context;
+  if (rollout.kind === "Rollback" || rollout.kind === "Resubmit") return undefined;
+  const earlier = [ledger.job?.revision, ledger.saved?.revision, ledger.stable].flatMap((revision) => revision ?? []);
+  // The ledger does not know the guarantee of an adopted job.
+  const gainsGuarantee = ({ takesSnapshots = active?.details?.takesSnapshots }: Revision) =>
+    takesSnapshots === false && preparation.guarantee !== "NONE";
+  const isInherited = (finding: Finding) =>
+    earlier.some((revision) =>
+      gainsGuarantee(revision)
+        ? finding.harm !== "FromSnapshots" && mayHaveStage(revision, finding.stage)
+        : hadFinding(revision, finding),
+    );
+  const added = openFindings(jetJob.spec, preparation.risks).filter(
+    (finding) => finding.harm !== "Possible" && !isInherited(finding),
+  );
+  const [first] = added;
+  if (!first) return undefined;
+  // The command accepts only what the user has read, so the others follow one by one.
+  const others = added.length > 1 ? `, the first of ${added.length} findings` : "";
+  return {
+    check: "FindingNotAccepted",
+    observed: `${first.observed} (${first.name}${others})`,
+    needed: "a revision without this finding, or its name in spec.acceptFindings",
+    remedy: `${first.remedy}; the command accepts the finding instead`,
+    command: patchJobCommand(jetJob, { acceptFindings: [...(jetJob.spec.acceptFindings ?? []), first.name] }),
+  };
+}
+
+function hadFinding(revision: Revision, { stage, kind, subject }: Finding): boolean {
+  // The subject is the stateful stage that makes this harm predictable, and it can be newer than the source.
+  if (kind === "SourceWithoutSnapshot" && subject && !mayHaveStage(revision, subject)) return false;
+  return revision.risks?.some((risk) => risk.stage === stage && risk.kind === kind) ?? mayHaveStage(revision, stage);
+}
+
+/** The findings of this revision are unknown. The name of a vertex contains the names of the stages that were fused into it. */
+function mayHaveStage({ vertices }: Revision, stage: string): boolean {
+  return vertices?.some((vertex) => vertex.includes(stage)) ?? true;
+}

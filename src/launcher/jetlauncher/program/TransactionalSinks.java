@@ -1,0 +1,65 @@
+package jetlauncher.program;
+
+import com.hazelcast.jet.config.JobConfig;
+import com.hazelcast.jet.core.ProcessorSupplier;
+import java.lang.invoke.SerializedLambda;
+import java.util.Properties;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.IntStream;
+import javax.sql.XADataSource;
+
+/** Finds the sinks that work without transactions, but not with those that an exactly-once job makes them use. */
+final class TransactionalSinks {
+    private static final String KAFKA_TIMEOUT = "transaction.timeout.ms";
+    private static final long DEFAULT_KAFKA_TIMEOUT_MILLIS = 60_000;
+
+    private TransactionalSinks() {}
+
+    /** Whether this is a JDBC sink that will demand XA of a data source without it. A data connection never has XA. */
+    static boolean lacksXa(Stage sink) throws Exception {
+        for (Object part : sink.parts) {
+            if (!(part instanceof ProcessorSupplier)
+                    || !part.getClass().getName().contains(".WriteJdbcP$")) continue;
+            if (!isExactlyOnce(part)) return false;
+            Object origin = StateShape.field(part, "val$dataSourceSupplier", "dataConnectionName");
+            if (origin instanceof String) return true;
+            Object source =
+                    origin instanceof Supplier ? ((Supplier<?>) origin).get() : ((Function<?, ?>) origin).apply(null);
+            if (source instanceof AutoCloseable) ((AutoCloseable) source).close();
+            return source != null && !(source instanceof XADataSource);
+        }
+        return false;
+    }
+
+    /**
+     * A transaction is open from one snapshot until the next has ended, so the interval must leave time for a snapshot.
+     * The settings of a data connection are not known here.
+     */
+    static boolean outlastsKafkaTimeout(Stage sink, JobConfig config) {
+        if (sink.parts.stream().noneMatch(part -> Stage.origin(part).contains(".WriteKafkaP") && isExactlyOnce(part)))
+            return false;
+        long timeout = sink.parts.stream()
+                .filter(part -> part instanceof Properties && ((Properties) part).containsKey(KAFKA_TIMEOUT))
+                .mapToLong(part -> Long.parseLong(
+                        ((Properties) part).get(KAFKA_TIMEOUT).toString().trim()))
+                .findFirst()
+                .orElse(DEFAULT_KAFKA_TIMEOUT_MILLIS);
+        return config.getSnapshotIntervalMillis() * 4 > timeout * 3;
+    }
+
+    /** The sink's supplier has captured the flag, which is the only boolean of such a lambda. */
+    private static boolean isExactlyOnce(Object supplier) {
+        if (supplier instanceof SerializedLambda) {
+            SerializedLambda lambda = (SerializedLambda) supplier;
+            return IntStream.range(0, lambda.getCapturedArgCount())
+                    .mapToObj(lambda::getCapturedArg)
+                    .anyMatch(Boolean.TRUE::equals);
+        }
+        try {
+            return (Boolean) StateShape.field(supplier, "val$exactlyOnce", "exactlyOnce");
+        } catch (ReflectiveOperationException otherPart) {
+            return false;
+        }
+    }
+}
