@@ -9,6 +9,7 @@ import {
   restartWorkload,
   retentionWorkloads,
   retryWorkload,
+  scaleDownWorkload,
   stoppedPruneWorkload,
 } from "./jetjob/retention-workloads.ts";
 import { Tally } from "./lanes.ts";
@@ -73,6 +74,12 @@ describe("retained state and restarts in the simulation", { timeout: testTimeout
     expect(base.violation).toBeUndefined();
     expect(base.counters.of("JetJob event: Suspending")).toBe(0);
     expect(base.engine.largest?.jobs.named("a")?.status).toBe("SUSPENDED");
+  });
+
+  test("a retained job gets a lower quorum in a scale-down, and stays suspended", async () => {
+    const { base } = await runJobSchedule({ ...scaleDownWorkload, acts: scaleDownWorkload.acts.slice(0, -1) }, calm);
+    expect([base.violation, base.ledger?.formedSize]).toEqual([undefined, 1]);
+    expect(base.engine.largest?.jobs.named("a")).toMatchObject({ status: "SUSPENDED", protected: true, quorum: 1 });
   });
 
   test("converges detects a cluster planner that resumes a retained job", async () => {

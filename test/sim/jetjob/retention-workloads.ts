@@ -100,6 +100,12 @@ const pruneWhileStopped: [JobAction, ...JobAction[]] = [
 
 export const stoppedPruneWorkload = story("prune in a stopped cluster for good", "Gone", pruneWhileStopped);
 
+export const scaleDownWorkload = story("prune and scale-down", "Ready", [
+  prune,
+  whenGone(onCluster(edit({ replicas: 1 }))),
+  { ...applyAgain(), when: ({ base }) => base.ledger?.formedSize === 1 },
+]);
+
 export const retentionWorkloads: readonly JobWorkload[] = [
   pruneWorkload,
   stoppedPruneWorkload,
@@ -117,6 +123,7 @@ export const retentionWorkloads: readonly JobWorkload[] = [
     onCluster(edit({ suspend: false }, { when: isStopped })),
     applyAgain(),
   ]),
+  scaleDownWorkload,
   story("prune in a stopped cluster", "Ready", [...pruneWhileStopped, applyAgain()]),
   story(
     "prune and restore",

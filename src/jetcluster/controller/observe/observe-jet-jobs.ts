@@ -34,9 +34,11 @@ export function observeJetJobs(
   }
   state.jetJobsUnknownSince = undefined;
   const jobs = jetJobsOfCluster(cache, metadata.namespace, metadata.name).map(jetJobFacts);
+  // A JetJob that has just returned does not name its job yet, and may ask for it to stay suspended.
+  const inUse = jobs.filter(({ jobId }) => jobId !== undefined).map(({ name }) => name);
   const retainedJobIds = configMaps
     .byIndex(byRetainingCluster, keyOf({ metadata }))
-    .filter((ledger) => !jobs.some(({ name }) => name === ledger.metadata?.labels?.[jobLabel.job]))
+    .filter((ledger) => !inUse.includes(ledger.metadata.labels?.[jobLabel.job] ?? ""))
     .flatMap((ledger) => readRetainedJobs(ledger)?.ids ?? []);
   return { known: true, jobs, ...(retainedJobIds.length > 0 && { retainedJobIds }) };
 }

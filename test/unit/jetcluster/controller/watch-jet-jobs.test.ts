@@ -55,7 +55,7 @@ test("observes only the JetJobs of this cluster, and only if it allows them", ()
 
 test("observes the jobs that deleted JetJobs have retained in this cluster", () => {
   const jetJobs = createStore<JetJob>();
-  jetJobs.put(fraud);
+  jetJobs.put({ ...fraud, status: { jobId: "in use" } } as JetJob);
   const configMaps = createStore<V1ConfigMap>();
   const ledgers = {
     fraud: { retainedIn: "orders", job: { id: "in use" } },

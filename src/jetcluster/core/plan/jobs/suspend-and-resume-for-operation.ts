@@ -17,7 +17,7 @@ import {
   nameAndId,
   unfinishedJobs,
 } from "../../model/jobs/job-status-queries.ts";
-import { isResumeLeftToJetJob } from "../../model/jobs/managed-jobs.ts";
+import { isResumeLeftToJetJob, isSuspendedByJetJob } from "../../model/jobs/managed-jobs.ts";
 import { mayLeaveAsLiteMember } from "../../model/membership/outdated-agent.ts";
 import { observationTime } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
@@ -37,7 +37,8 @@ import { isBlocked, isHanging, suspendDelayedJob } from "./handle-blocked-jobs.t
  * - jobs whose quorum is refreshed, which the engine allows only while they are suspended;
  * - blocked jobs, which would otherwise hang in the restart that a leaving or joining member requests;
  * - jobs without auto-scaling, which the engine would suspend when the master leaves and never resume.
- * The result includes jobs that are already suspended for this change, but never a job that the user suspended.
+ * The result includes jobs that are already suspended for this change, but never a job that the user suspended by hand.
+ * The job of a suspended or deleted JetJob is included only for a refresh, and `resumeNextJob` leaves it suspended.
  * @param target the number of members after the change, or undefined if the size stays and no quorum needs a refresh
  */
 export function jobsToSuspend(context: ClusterContext, target: number | undefined): SuspendedJob[] {
@@ -50,6 +51,7 @@ export function jobsToSuspend(context: ClusterContext, target: number | undefine
   const others = unfinishedJobs(context)
     .filter((job) => !listed.some(({ id }) => id === job.id))
     .filter((job) => {
+      if (job.status === "SUSPENDED") return refreshed.has(job.id) && isSuspendedByJetJob(context, job.id);
       // A hanging job runs again after the first member has left, and can then be suspended.
       if (job.status !== "RUNNING") return refreshed.has(job.id) && survivesHanging(context, job);
       if (mayLeaveAsLiteMember(context)) return true;
