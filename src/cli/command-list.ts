@@ -18,6 +18,7 @@ import { start } from "./commands/start.ts";
 import { status } from "./commands/status.ts";
 import { stop } from "./commands/stop.ts";
 import { submit } from "./commands/submit.ts";
+import { updateDefaults } from "./commands/update-defaults.ts";
 import { why } from "./commands/why.ts";
 
 /** All commands, under the headings and in the order of the help. */
@@ -26,7 +27,7 @@ export const commandsByHeading = {
   "Deploying and operating": [plan, submit, stop, start, restart, accept],
   "Backups and job state": [backupCreate, backupList, backupRestore, snapshot, retainedList, retainedDelete],
   "Querying data": [sql, maps],
-  "Setting up": [importCommand, completion],
+  "Setting up": [importCommand, updateDefaults, completion],
 };
 
 export const commands = Object.values(commandsByHeading).flat();

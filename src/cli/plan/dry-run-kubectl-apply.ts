@@ -4,7 +4,7 @@ import type { KubeObject, Resource } from "../../kube/resource-types.ts";
 import { Refused } from "../errors.ts";
 import { isObject, type Manifest } from "./read-manifest-file.ts";
 
-interface FieldsManager {
+export interface FieldsManager {
   readonly manager?: string;
   readonly operation?: string;
   readonly subresource?: string;
@@ -71,7 +71,7 @@ export async function getIfExists<T>(request: Promise<T>): Promise<T | undefined
   }
 }
 
-const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
+export const lastApplied = "kubectl.kubernetes.io/last-applied-configuration";
 
 /**
  * Merges as client-side `kubectl apply` does. A field is removed if the last applied manifest had it and the new one

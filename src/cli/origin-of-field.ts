@@ -1,0 +1,41 @@
+/**
+ * Tells a value that the user chose from a default that the API server stored. A server-side apply owns only the fields
+ * of its manifest. Any other request owns the fields that it changed, and the one that created the object also owns the
+ * defaults, so only kubectl's record of the last applied manifest can separate those.
+ */
+
+import { at } from "../hazelcast/config-tree.ts";
+import type { KubeObject } from "../kube/resource-types.ts";
+import { type FieldsManager, lastApplied } from "./plan/dry-run-kubectl-apply.ts";
+
+export type Origin = "Chosen" | "Default" | "Unknown";
+
+export type ManagedObject = KubeObject & { readonly metadata: { readonly managedFields?: readonly FieldsManager[] } };
+
+/** @param path the field's path from the object's root */
+export function originOfField({ metadata }: ManagedObject, path: readonly string[]): Origin {
+  const { managedFields = [], annotations } = metadata;
+  const manifest = parseManifest(annotations?.[lastApplied]);
+  if (at(manifest, path) !== undefined) return "Chosen";
+  const owners = managedFields.filter((manager) => owns(manager, path));
+  const creators = owners.filter(({ operation, fieldsV1 }) => operation === "Update" && at(fieldsV1, ["f:spec", "."]));
+  if (owners.length > creators.length) return "Chosen";
+  // A backup tool can restore an object without the managers of its fields.
+  return manifest !== undefined || (creators.length === 0 && managedFields.some((manager) => owns(manager, ["spec"])))
+    ? "Default"
+    : "Unknown";
+}
+
+function owns({ fieldsV1 }: FieldsManager, path: readonly string[]): boolean {
+  const keys = path.map((key) => `f:${key}`);
+  return at(fieldsV1, keys) !== undefined;
+}
+
+function parseManifest(text: string | undefined): object | undefined {
+  try {
+    const manifest = JSON.parse(text ?? "");
+    return at(manifest, ["spec"]) === undefined ? undefined : manifest;
+  } catch {
+    return undefined;
+  }
+}
