@@ -92,7 +92,7 @@ is kept and listed, and the exit code is 3. No member restarts, and the output n
 
 const header = ["NAMESPACE", "OBJECT", "FIELD", "VALUE", "RESULT", "RESTARTS"];
 const unknownOriginAdvice =
-  "Objects from Helm, kubectl create or kubectl jet submit do not show whether a value was chosen. " +
+  "An object that was created without an apply, as by Helm or submit, does not show whether you chose a value. " +
   "If you chose none of the values of unknown origin, repeat the command with --include-unknown.\n";
 
 interface Found {

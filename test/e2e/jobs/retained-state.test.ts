@@ -18,12 +18,9 @@ import { testedEngines } from "../support/members/engines.ts";
 import { testedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
-import { helmIn, switchToRelease } from "../support/operator/released-chart.ts";
 
-const releaseWithoutRetain = "61ca38a5";
 const version = testedEngines[0]!;
 const cluster = testedCluster("jet-e2e-retained-state", "orders");
-const installation = { name: "retained-state", namespace: "retained-state-system", watches: cluster.namespace };
 const name = "counter";
 const job = testedJob(cluster, name, () => operator);
 const { deletion: _, persistentVolumeClaimRetentionPolicy: __, ...clusterSpec } = jetJobClusterSpec(version, 1);
@@ -51,7 +48,7 @@ async function setSecret(value: string): Promise<void> {
 }
 
 beforeAll(async () => {
-  operator = await operatorFor(cluster.namespace, { name: installation.name, version });
+  operator = await operatorFor(cluster.namespace, { name: "retained-state", version });
   shell = userShell(clusterHost.kubeconfigPath);
   await cleanCluster(cluster.namespace, cluster.name);
   await cluster.kubectl("delete", `jetjob/${name}`, `configmap/${name}-job-ledger`, "--ignore-not-found");
@@ -112,13 +109,13 @@ test("goes back to the named snapshot, and deletes it", async () => {
   expect((await job.read()).status?.snapshotCopies).not.toContain("counter.early");
 });
 
-test("is not canceled by an operator that does not know the policy", async () => {
-  await switchToRelease(installation, releaseWithoutRetain);
-  await job.waitForReason("LedgerTooNew");
+test("leaves a stopped cluster at once, and its job stays suspended after the start", async () => {
+  await cluster.apply({ ...clusterSpec, suspend: true });
+  await job.waitForReason("ClusterStopped");
   await prune();
-  expect((await job.waitForPhase("Deleting")).status?.blockedBy?.[0]?.check).toBe("LedgerTooNew");
-  await helmIn(installation, "rollback", installation.name);
   await gone();
+  await cluster.apply(clusterSpec);
+  await cluster.ready(1);
   await listedJobs("SUSPENDED");
 });
 

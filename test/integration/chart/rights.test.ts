@@ -96,7 +96,10 @@ const dangerousPermissions = (namespace: string): Permission[] => [
 const lease = "leases.coordination.k8s.io";
 
 beforeAll(async () => {
-  server = await startTestApiServer({ controllers: ["clusterrole-aggregation-controller"] });
+  server = await startTestApiServer({
+    controllers: ["clusterrole-aggregation-controller"],
+    extraArguments: ["--enable-admission-plugins=OwnerReferencesPermissionEnforcement"],
+  });
   api = connect(server.kubeconfig);
   for (const namespace of ["jet-operator", "shop", "bank", "other"]) {
     await server.kubectl(["create", "namespace", namespace]);
@@ -168,6 +171,18 @@ test.each([
   const name = value.toLowerCase();
   await install(name, "cluster-wide", `--set=fullnameOverride=${name},rbac.${value}=true`);
   expect(await findMismatches(name, dangerousPermissions("shop"), false)).toEqual(added);
+});
+
+test("the default values let the operator change the owner of a JetJob's ledger, as OpenShift checks it", async () => {
+  await install("no-owners", "cluster-wide", "--set=fullnameOverride=no-owners,rbac.configMapOwners=false");
+  await server.kubectl(["create", "configmap", "fraud-job-ledger", "-n", "shop"]);
+  const owner = { apiVersion: "jet-operator.io/v1beta1", kind: "JetJob", name: "fraud", uid: "1" };
+  const patch = JSON.stringify({ metadata: { ownerReferences: [{ ...owner, blockOwnerDeletion: true }] } });
+  const setOwner = (account: string) =>
+    server.kubectl(["patch", "configmap/fraud-job-ledger", "-n", "shop", `-p=${patch}`, `--as=${user}:${account}`]);
+  await expect(setOwner("no-owners")).rejects.toThrow("cannot set an ownerRef");
+  // The admission plugin finds the owner's resource through discovery, which it refreshes periodically.
+  await expect.poll(() => setOwner("jet-operator"), { timeout: 60_000 }).toContain("patched");
 });
 
 test("the view role reads both kinds, the edit role changes them, and neither writes the status", async () => {

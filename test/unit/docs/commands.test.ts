@@ -105,7 +105,7 @@ describe("kubectl jet", () => {
 
   test("has a row for each command and exit code", () => {
     const names = tableRows("docs/guide/kubectl-jet.md", "Commands").map(
-      ([usage = ""]) => /[a-z]+( [a-z]+)?/.exec(usage)?.[0],
+      ([usage = ""]) => /[a-z-]+( [a-z]+)?/.exec(usage)?.[0],
     );
     expect(names).toEqual(expect.arrayContaining(commands.map(({ name }) => name)));
     const codes = tableRows("docs/guide/kubectl-jet.md", "Exit codes").map(([code]) => Number(code));
