@@ -20,8 +20,6 @@ const cache = { eviction: { size: 10 * capacity } };
 const structures = {
   map: { "getMap-OBJECT": inObjectFormat, "journal.*": withJournal },
   replicatedmap: {
-    // By default, the engine lets a job read the table on a new member before it has arrived. See docs/guide/limits.md.
-    prices: { "async-fillup": false },
     "getReplicatedMap-BINARY": { "in-memory-format": "BINARY" },
     "getReplicatedMap-OBJECT": inObjectFormat,
   },

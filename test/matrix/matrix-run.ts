@@ -39,9 +39,6 @@ const lowCpuProperties = {
   "jet.idle.noncooperative.max.microseconds": 250_000,
 };
 
-/** Jet 4 deadlocks if starting jobs create caches on all of its generic threads. See docs/guide/limits.md. */
-const jetProperties = { "hazelcast.operation.generic.thread.count": 16 };
-
 /** Installs the operator with enough of a CPU share to keep up with busy members on a small machine. */
 export async function startOperator(): Promise<Release> {
   await up({}, console.log);
@@ -98,7 +95,6 @@ export function matrixSpec({ version, collector }: Setup, rows: keyof typeof siz
     config: {
       properties: {
         ...lowCpuProperties,
-        ...(version === "4.5.4" && jetProperties),
         "hazelcast.partition.count": partitions,
       },
     },

@@ -36,6 +36,7 @@ describe.each(versions)("a real %s member with the rendered configuration", (ver
       autoDetection: "false",
       shutdownPolicy: "GRACEFUL",
       user: "31",
+      asyncFillup: "false",
     });
     expect(await clusterStateHttpStatus("prod")).toBe(200);
     expect(await clusterStateHttpStatus("orders")).toBe(403);

@@ -16,6 +16,7 @@ public final class RenderedMember {
         say("autoDetection", config.getNetworkConfig().getJoin().isAutoDetectionEnabled());
         say("shutdownPolicy", config.getProperty("hazelcast.shutdownhook.policy"));
         say("user", config.getProperty("hazelcast.partition.count"));
+        say("asyncFillup", config.findReplicatedMapConfig("prices").isAsyncFillup());
         System.out.println("> done");
     }
 

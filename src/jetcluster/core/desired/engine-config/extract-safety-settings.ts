@@ -5,6 +5,9 @@ import type { ParsedEngineConfig } from "./detect-full-restart-changes.ts";
 /** `SplitBrainProtectionConfig` uses this when no `minimum-cluster-size` is given. */
 const defaultMinimum = 2;
 
+/** The operator renders this key, so it does not show that the user has declared a default. */
+const keyOfEveryCluster = "replicatedmap.default.async-fillup";
+
 type Leaves = readonly { readonly path: readonly string[]; readonly value: unknown }[];
 
 /**
@@ -17,7 +20,7 @@ export function configFacts({ "hazelcast.yaml": values }: ParsedEngineConfig): C
   const partitionCount = Number(valueAt(leaves, "properties", "hazelcast.partition.count"));
   return {
     ...(partitionCount > 0 && { partitionCount }),
-    declared: declaredStructureNames(leaves),
+    declared: declaredStructureNames(leaves.filter(({ path }) => path.join(".") !== keyOfEveryCluster)),
     loadsClientClasses: String(valueAt(leaves, "user-code-deployment", "enabled")) === "true",
     ...(protection && { protection }),
   };

@@ -65,9 +65,10 @@ function render(context: DesiredContext): EngineFiles {
   const { hazelcast = {}, hazelcastJet = {}, properties = {} } = context.cluster.spec.config ?? {};
   const userProperties = Object.entries(properties).filter(([name]) => !isOwnedProperty(name));
   const isJetProperty = (name: string) => context.engine.line === "jet" && name.startsWith("jet.");
+  const user = withoutEngineMaps(omitPaths(hazelcast, ownedHazelcastPaths));
   const files = {
     "hazelcast.yaml": renderFile("hazelcast", {
-      user: withSecretReplacer(withoutEngineMaps(omitPaths(hazelcast, ownedHazelcastPaths)), context.cluster.spec),
+      user: withSecretReplacer(withCompleteReplicatedMaps(user), context.cluster.spec),
       properties: [...defaultProperties(context), ...userProperties.filter(([name]) => !isJetProperty(name))],
       ours: operatorHazelcastConfig(context),
       owned: ownedHazelcastPaths,
@@ -122,6 +123,16 @@ function withoutEngineMaps(tree: Tree): Tree {
   const { map, ...rest } = tree;
   if (!isPlainObject(map)) return tree;
   return { ...rest, map: Object.fromEntries(Object.entries(map).filter(([name]) => !isEngineMap(name))) };
+}
+
+/**
+ * Makes a new member wait for the entries of a ReplicatedMap before its jobs can read it, unless the user has chosen
+ * otherwise. A named configuration inherits nothing from `default`, so each one needs the key.
+ */
+function withCompleteReplicatedMaps(tree: Tree): Tree {
+  const names = ["default", ...Object.keys(at(tree, ["replicatedmap"]) ?? {})];
+  const replicatedmap = Object.fromEntries(names.map((name) => [name, { "async-fillup": false }]));
+  return mergeTrees({ replicatedmap }, tree);
 }
 
 function operatorHazelcastConfig(context: DesiredContext): Tree {

@@ -76,6 +76,12 @@ function environment(context: DesiredContext): V1EnvVar[] {
 }
 
 /**
+ * Jet 4 deadlocks if starting jobs create caches on all of its generic threads, of which it has only half as many as
+ * processors. It is a system property, so that both `config.properties` and `jvm.options` override it.
+ */
+const genericThreadsOption = "-Dhazelcast.operation.generic.thread.count=32";
+
+/**
  * Returns the JVM options. The heap option is first, where `setMaxHeap` expects it. The paths of Jet 4.x's
  * configuration files are last, so that nothing overrides them.
  */
@@ -96,6 +102,7 @@ function javaOptions(context: DesiredContext): string[] {
     heapPercentOption(context),
     ...commonPoolOptions(cluster),
     ...shorterDelayOptions(context),
+    ...(engine.line === "jet" ? [genericThreadsOption] : []),
     ...pingDetectorOptions(cluster.spec),
     ...userOptions,
     ...(engine.line === "jet" ? jetOptions : []),

@@ -1,6 +1,11 @@
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import type { JetClusterSpecInput } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
+import {
+  parseEngineFiles,
+  sharedChanges,
+} from "../../../../../../src/jetcluster/core/desired/engine-config/detect-full-restart-changes.ts";
+import { configFacts } from "../../../../../../src/jetcluster/core/desired/engine-config/extract-safety-settings.ts";
 import { engineFiles } from "../../../../../../src/jetcluster/core/desired/engine-config/render-config-files.ts";
 import { desiredContext, hotRestart } from "../desired-fixture.ts";
 
@@ -34,6 +39,25 @@ describe("the engine configuration", () => {
     expect(enabled).toBe(true);
     expect(open.sort()).toEqual(["CLUSTER_READ", "CLUSTER_WRITE", "HEALTH_CHECK"]);
     for (const closed of ["DATA", "WAN", "CP"]) expect(groups[closed]).toEqual({ enabled: false });
+  });
+
+  test.each(versions)("of %s fills each ReplicatedMap before its use, unless the user chooses otherwise", (version) => {
+    const waits = { "async-fillup": false };
+    expect(hazelcast({}, version).replicatedmap).toEqual({ default: waits });
+    const replicatedmap = { prices: { "in-memory-format": "BINARY" }, rates: {}, default: { "async-fillup": true } };
+    expect(hazelcast({ config: { hazelcast: { replicatedmap } } }, version).replicatedmap).toEqual({
+      prices: { "in-memory-format": "BINARY", ...waits },
+      rates: waits,
+      default: { "async-fillup": true },
+    });
+  });
+
+  test("needs no full restart, and declares nothing new, on members that started without that key", () => {
+    const files = engineFiles(desiredContext());
+    const { replicatedmap: _, ...earlier } = hazelcast();
+    const running = parseEngineFiles({ "hazelcast.yaml": JSON.stringify({ hazelcast: earlier }) });
+    expect(sharedChanges(running, parseEngineFiles(files))).toEqual([]);
+    expect(configFacts(parseEngineFiles(files))).toEqual(configFacts(running));
   });
 
   test.each(versions)("of %s listens on port 5701 without auto-increment", (version) => {

@@ -75,6 +75,8 @@ describe("a member's container", () => {
       },
       HAZELCAST_CONFIG: "/etc/hazelcast/hazelcast.yaml",
     });
+    expect(memberEnv(spec)["JAVA_OPTS"]).not.toContain("generic.thread.count");
+    expect(memberEnv(spec, "4.5.4")["JAVA_OPTS"]).toMatch(/generic\.thread\.count=32 .*-Dmine=1/);
     expect(memberEnv(spec, "4.5.4")["JAVA_OPTS"]).toContain(
       " -XX:+UseZGC -Dmine=1 -Djava.net.preferIPv4Stack=true " +
         "-Dhazelcast.config=/etc/hazelcast/hazelcast.yaml -Dhazelcast.jet.config=/etc/hazelcast/hazelcast-jet.yaml",
