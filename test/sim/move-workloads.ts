@@ -31,7 +31,10 @@ const jobs = [
 ];
 const upgrade = edit({ version: "5.7.0" }, { when: allJobsRun });
 const isStarting = ({ ledger }: World) => ledger?.operation?.kind === "Start";
-const isRestartRefused = ({ cluster }: World) => cluster?.status?.blockedBy?.[0]?.check === "RestartWaits";
+const isRefusedAs =
+  (check: string) =>
+  ({ cluster }: World) =>
+    cluster?.status?.blockedBy?.[0]?.check === check;
 const hasBackup = (rested: readonly string[]) =>
   immediateAction("has a backup of 5.5.0 in a bucket", ({ archiveTruth, bucket, timeline }) =>
     archiveTruth.beginsWith(bucket.fill("5.5.0", rested, timeline.now - 3_600_000)),
@@ -96,7 +99,8 @@ export const moveWorkloads: readonly Workload[] = [
       }),
       ...jobs,
       edit({ version: "5.9.0" }, { when: allJobsRun }),
-      edit({ version: "5.7.0" }, { when: isRestartRefused }),
+      edit({ allowUntestedVersion: "5.9" }, { when: isRefusedAs("UntestedVersion") }),
+      edit({ version: "5.7.0" }, { when: isRefusedAs("RestartWaits") }),
     ],
   },
   {

@@ -13,7 +13,8 @@ let operator: Release;
 let cluster: TestedCluster;
 
 const spec = { replicas: 1, ...archiveModeSpec({ "jet-e2e/client": "yes" }), ...disposableSpec };
-const applyVersion = (version: string) => cluster.apply({ ...spec, version, image: { pullPolicy: "Never" } });
+const applyVersion = (version: string, more = {}) =>
+  cluster.apply({ ...spec, ...more, version, image: { pullPolicy: "Never" } });
 const memberUids = async () => (await cluster.pods()).map(({ metadata }) => metadata.uid);
 
 beforeAll(async () => {
@@ -28,13 +29,15 @@ afterAll(async () => {
   await operator?.end();
 });
 
-test("a version without an image stops nothing, and the corrected version is installed", async () => {
+test("an untested version and one without an image stop nothing, and the corrected version is installed", async () => {
   onTestFailed(() => printState(cluster, operator));
   await applyVersion("5.5.0");
   await cluster.ready(1);
   const before = await memberUids();
 
   await applyVersion("5.99.0");
+  await cluster.waitFor("the untested version", (now) => condition(now, "Stalled")?.reason === "UntestedVersion");
+  await applyVersion("5.99.0", { allowUntestedVersion: "5.99" });
   const refused = await cluster.waitFor("the refusal", (now) => condition(now, "Stalled")?.reason === "RestartWaits");
   expect(condition(refused, "Stalled")?.message).toEqual(naming("5.99.0", "spec.version"));
   expect(await memberUids()).toEqual(before);

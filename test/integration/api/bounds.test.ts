@@ -49,6 +49,7 @@ const stringFields: readonly FieldBounds[] = [
     accepted: ["4.5.4", "5.2.0", "5.7.0", "5.10.12"],
     refused: [...unsafeStrings, "5", "5.7", "5.1.7", "4.4.0", "6.0.0", "5.7.0-SNAPSHOT", "v5.7.0", "latest", 5.7],
   },
+  { field: "allowUntestedVersion", accepted: ["5.8", "5.10"], refused: [...unsafeStrings, "5", "5.8.0", "true", 5.8] },
   {
     field: "clusterName",
     accepted: ["a", "dev", "My_Cluster.1", "a".repeat(63)],

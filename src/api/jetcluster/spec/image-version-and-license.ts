@@ -16,6 +16,12 @@ export const engineVersion = text(16, versionPattern).meta({
   }),
 });
 
+export const allowUntestedVersion = text(8, "^5\\.[0-9]{1,3}$").describe(
+  'A minor version, such as "5.8", that the cluster may move to although it is newer than those that the operator was tested with. ' +
+    "The operator does not patch such an engine, so jobs can lose state or give wrong results (see docs/guide/limits.md). " +
+    "A cluster or backup that already has the version does not need this field.",
+);
+
 const pathComponent = "[a-z0-9]+([._-]+[a-z0-9]+)*";
 const host = "[a-zA-Z0-9]([-.a-zA-Z0-9]*[a-zA-Z0-9])?(:[0-9]{1,5})?";
 

@@ -7,6 +7,7 @@ import { classPath } from "./class-path.ts";
 import { engineConfig, engineKeyRules, hotRestartImmutableRules } from "./engine-config.ts";
 import { externalAccess } from "./external-access.ts";
 import {
+  allowUntestedVersion,
   engineVersion,
   image,
   imageNeedsVersion,
@@ -101,6 +102,7 @@ export const spec = z
         "Set to true to stop the cluster, and back to false to start it with the same size. Job state is kept as losslessRestart.mode specifies.",
       ),
     version: engineVersion.exactOptional(),
+    allowUntestedVersion: allowUntestedVersion.exactOptional(),
     image: image.exactOptional(),
     licenseKeySecretRef: licenseKeySecretRef.exactOptional(),
     clusterName: text(63, "^[A-Za-z0-9]([-._A-Za-z0-9]*[A-Za-z0-9])?$")

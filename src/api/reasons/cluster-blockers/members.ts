@@ -91,6 +91,13 @@ export const memberReasons = {
     meaning: "A member rejected the operator's request to change the cluster state.",
     advice: "Read the members' logs. To abandon a stop, set `spec.suspend: false`.",
   },
+  UntestedVersion: {
+    resolution: "RefusedEdit",
+    meaning:
+      "`spec.version` is newer than the engines that the operator was tested with. No member has been stopped for it.",
+    advice:
+      "Use a tested version, or upgrade the operator. To run it [without the operator's patches](limits.md#untested-engine-versions), set `spec.allowUntestedVersion`.",
+  },
   ViewsDiffer: {
     resolution: "Transient",
     meaning:

@@ -1,5 +1,6 @@
 import { isTestedVersion, newestTestedVersion } from "../../../api/common/tested-versions.ts";
 import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { describeUntestedVersion } from "../messages/describe-untested-version.ts";
 import { restartCommand } from "../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { lacksJobClassesPatch } from "../model/jobs/job-classes-patch.ts";
@@ -11,7 +12,8 @@ import { runningEngine } from "../model/observed-ledger.ts";
 /** Describes the risk to jobs from members whose Java agent is outdated, missing or could not patch the engine. */
 export function agentWarning(context: ClusterContext): string | undefined {
   const { version } = runningEngine(context);
-  if (!isTestedVersion(version)) return untestedVersion(version);
+  if (!isTestedVersion(version))
+    return `${describeUntestedVersion(version)}. Upgrade the operator, or use Hazelcast ${newestTestedVersion} or earlier.`;
   const jobs = jobsWithoutDryRuns(context);
   // HotRestart mode has no agent, so the warning would have no remedy.
   if (jobs.length === 0 || keepsStateOnMemberVolumes(context)) return undefined;
@@ -26,15 +28,6 @@ export function agentWarning(context: ClusterContext): string | undefined {
   }
   if (jobs.every(({ keepsState }) => keepsState === false)) return unpatchedResults(context);
   return unpatchedSnapshots(context) ?? unpatchedJobClasses(context) ?? unpatchedResults(context);
-}
-
-function untestedVersion(version: string): string {
-  return (
-    `This operator was not tested with Hazelcast ${version}, so it does not patch the engine: job snapshots can lose entries, ` +
-    "and state that is not Serializable can be lost when a job restarts. It also does not restore event journals, " +
-    "measure Kafka lag or partition sizes, shorten the pause when a member leaves, end hanging jobs, or detect a changed aggregate. " +
-    `Upgrade the operator, or use Hazelcast ${newestTestedVersion} or earlier.`
-  );
 }
 
 /** A rolling update would restart the jobs on the very members that lack the patch. */

@@ -16,7 +16,7 @@ import { asRepairSource, copyForJobRepair, savedJobNames } from "../loss/job-rep
 import { observedLedger } from "../observed-ledger.ts";
 import { belongsTo } from "../pods/belongs-to-jetcluster.ts";
 import { podFacts, statefulSetFacts } from "../pods/kubernetes-objects-to-facts.ts";
-import { minorVersion } from "../spec/compare-minor-versions.ts";
+import { allowsVersion, minorVersion } from "../spec/compare-minor-versions.ts";
 import { acceptanceValue, acceptValueCommand } from "../spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../spec/stop-or-restart-needed.ts";
 
@@ -128,7 +128,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
     members: ledger?.members ?? [],
     clusterId: ledger?.clusterId,
     unavailable: whyUnavailable(cluster, ledger),
-    pendingVersion: changesMinorVersion ? version : undefined,
+    pendingVersion: changesMinorVersion && allowsVersion(cluster.spec, version) ? version : undefined,
     ...(awaitsEmptyMembers(ledger) ? { isJoining: true } : ledger?.operation?.asSnapshots && { isCarryingOver: true }),
     ...(ledger?.changing && { isChanging: true }),
     ...(ledger?.stopped?.lossless && !usesArchive({ cluster }) && { restartsJobsByItself: true }),

@@ -1,3 +1,5 @@
+import { isTestedVersion } from "../../../../api/common/tested-versions.ts";
+import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import type { Archive } from "../../ledger/archive-record-schema.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 
@@ -9,4 +11,9 @@ export const minorVersion = (version: string): string => version.split(".").slic
 
 export function isOtherMinorVersion({ engine }: ClusterContext, { version }: Pick<Archive, "version">): boolean {
   return minorVersion(engine.version) !== minorVersion(version);
+}
+
+/** Whether a cluster may move to this version. */
+export function allowsVersion({ allowUntestedVersion }: JetClusterSpec, version: string): boolean {
+  return isTestedVersion(version) || allowUntestedVersion === minorVersion(version);
 }

@@ -29,6 +29,7 @@ import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
 import { checkForeignVolumes, memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
 import { checkVolumesVersion } from "../checks/upgrade/minor-version-compatible.ts";
+import { checkVersionTested, versionTested } from "../checks/upgrade/version-tested.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, done, type Step, waitOrBlocked } from "../step/step.ts";
 
@@ -36,6 +37,13 @@ import { type Blocker, blocked, done, type Step, waitOrBlocked } from "../step/s
 export function bootstrap(context: ClusterContext): Step | undefined {
   if (context.statefulSet) return undefined;
   if (isStopRequested(context) && !awaitsMigration(context)) return done;
+  const step = createStatefulSet(context);
+  if (step.kind !== "effect" || step.effect.kind !== "CreateStatefulSet") return step;
+  const untested = checkVersionTested(context, [recoverState(context)?.version, step.effect.ledger.archive?.version]);
+  return untested ? blocked(untested) : step;
+}
+
+function createStatefulSet(context: ClusterContext): Step {
   const foreign = checkForeignVolumes(context);
   if (foreign) return blocked(foreign);
   const start = {
@@ -180,6 +188,8 @@ function finishBootstrap(context: LedgerContext, { to }: FormOperation): Step {
 function updateBootstrapTemplate(context: LedgerContext, blocker: Blocker | undefined): Step | undefined {
   const outdated = outdatedPods(context)[0];
   if (podSpecChanged(context) && (blocker || outdated)) {
+    const untested = versionTested(context);
+    if (untested) return blocked(untested);
     const next = recordTemplateVersion(context.ledger, context.engine.version);
     return planEffect(
       context,

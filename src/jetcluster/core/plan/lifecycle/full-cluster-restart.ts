@@ -9,6 +9,7 @@ import { ipFamilyAvailable } from "../checks/ip-family-available.ts";
 import { noRestartBehindStuckPods } from "../checks/pods-ready-or-terminated.ts";
 import { stateStaysReadable } from "../checks/upgrade/config-keeps-state-readable.ts";
 import { minorVersionCompatible } from "../checks/upgrade/minor-version-compatible.ts";
+import { versionTested } from "../checks/upgrade/version-tested.ts";
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
@@ -23,7 +24,7 @@ export function fullRestart(context: LedgerContext): Step {
   const stateGates = keepsStateWhenStopped(context)
     ? [minorVersionCompatible, stateStaysReadable, noRestartBehindStuckPods, fitsAfterFullRestart]
     : [];
-  const blocker = firstBlocker(context, [ipFamilyAvailable, placementKnown, ...stateGates]);
+  const blocker = firstBlocker(context, [versionTested, ipFamilyAvailable, placementKnown, ...stateGates]);
   if (blocker) return waitOrBlocked(blocker);
   const step = stop(context, "Restart");
   return recordResubmitAcceptance(context) ?? (step.kind === "blocked" ? step : (checkNewImage(context) ?? step));

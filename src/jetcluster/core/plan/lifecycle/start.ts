@@ -28,6 +28,7 @@ import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
 import { allPodsGone, podsReady, podsReadyOrJoined } from "../checks/pods-ready-or-terminated.ts";
 import { stateStaysReadable } from "../checks/upgrade/config-keeps-state-readable.ts";
 import { stoppedJobsVersionMatches } from "../checks/upgrade/minor-version-compatible.ts";
+import { versionTested } from "../checks/upgrade/version-tested.ts";
 import { resumeJobs } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, done, type Step, waitOrBlocked } from "../step/step.ts";
@@ -51,7 +52,7 @@ function start(context: LedgerContext): Step {
         stoppedJobsVersionMatches,
         ...(ledger.stopped?.lossless ? [stateStaysReadable, () => fitsAfterRestore(context, undefined)] : []),
       ];
-  const blocker = firstBlocker(context, [allPodsGone, ...stateGates]);
+  const blocker = firstBlocker(context, [allPodsGone, versionTested, ...stateGates]);
   if (blocker) return waitOrBlocked(blocker);
   // No member runs, so even a template that changed only through an operator upgrade can be written without restarting
   // a member.

@@ -14,7 +14,8 @@ function described(more: Partial<Ledger>, scenario: Case = {}) {
 
 test("describes the running members instead of the spec", () => {
   const ledger = { jobLock: lock, toSubmit: ["fraud", "alerts"], withoutState: ["alerts"] };
-  expect(described(ledger, { spec: { version: "5.8.0", clusterName: "edited", replicas: 5 } })).toEqual({
+  const spec = { version: "5.8.0", allowUntestedVersion: "5.8", clusterName: "edited", replicas: 5 };
+  expect(described(ledger, { spec })).toEqual({
     ledgerEpoch: 4,
     version: "5.7.0",
     clusterName: "running",
@@ -30,6 +31,10 @@ test("describes the running members instead of the spec", () => {
       { name: "alerts", hasState: false },
     ],
   });
+});
+
+test("does not report a refused version as pending, which would hold up every rollout", () => {
+  expect(described({}, { spec: { version: "5.8.0" } }).pendingVersion).toBeUndefined();
 });
 
 test("does not report another patch version as pending", () => {

@@ -11,7 +11,11 @@ import { type Case, clusterUid, formedLedger, observe } from "../../observation-
 import { summarizeStep } from "../summarize-step.ts";
 
 const archived = (more: Case) =>
-  withJetJob({ spec: { ...archiveMode, replicas: 3 }, archive: { claim, work: undefined }, ...more });
+  withJetJob({
+    spec: { ...archiveMode, replicas: 3, allowUntestedVersion: "5.8" },
+    archive: { claim, work: undefined },
+    ...more,
+  });
 const upgrading = (more: Case = {}) => archived({ version: "5.8.0", specHash: "new", restartHash: "new", ...more });
 const nextStep = (scenario: Case) => summarizeStep(plan(observe(scenario)));
 const other = { id: "o1", name: "other" };

@@ -36,7 +36,7 @@ const accepting = (action: string, generation = 7) => ({
 });
 const upgrading: Case = {
   size: 3,
-  spec: { ...archiveMode, replicas: 3 },
+  spec: { ...archiveMode, replicas: 3, allowUntestedVersion: "5.8" },
   archive: volume,
   version: "5.8.0",
   jobs,
