@@ -322,6 +322,12 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.matches(r'^(4\.5|5\.([2-9]|[1-9][0-9]))\.[0-9]{1,3}$')
                       message: must have three numbers, such as 5.7.0, and be 4.5.x, or at least 5.2.0 and below 6.0.0
+                allowUntestedVersion:
+                  type: string
+                  description: A minor version, such as "5.8", that the cluster may move to although it is newer than those that the operator was tested with. The operator does not patch such an engine, so jobs can lose state or give wrong results (see docs/guide/limits.md). A cluster or backup that already has the version does not need this field.
+                  pattern: ^5\.[0-9]{1,3}$
+                  minLength: 1
+                  maxLength: 8
                 image:
                   type: object
                   description: Hazelcast container image. Changing it triggers a rolling update.

@@ -8,6 +8,7 @@ import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
 import { agentOf } from "../model/jobs/snapshot-patch.ts";
 import { evictionMayFailJobs, mayLeaveAsLiteMember } from "../model/membership/outdated-agent.ts";
 import { runningEngine } from "../model/observed-ledger.ts";
+import type { PodFacts } from "../model/pods/pod-facts.ts";
 
 /** Describes the risk to jobs from members whose Java agent is outdated, missing or could not patch the engine. */
 export function agentWarning(context: ClusterContext): string | undefined {
@@ -26,54 +27,42 @@ export function agentWarning(context: ClusterContext): string | undefined {
       `Restart the cluster, which suspends its jobs until all members are replaced: ${restart}`
     );
   }
-  if (jobs.every(({ keepsState }) => keepsState === false)) return unpatchedResults(context);
-  return unpatchedSnapshots(context) ?? unpatchedJobClasses(context) ?? unpatchedResults(context);
+  const hasState = jobs.some(({ keepsState }) => keepsState !== false);
+  return describeMissingPatches(context, hasState ? [...statePatches, resultsPatch] : [resultsPatch]);
 }
 
-/** A rolling update would restart the jobs on the very members that lack the patch. */
-function loadCurrentAgent({ cluster: { metadata } }: ClusterContext): string {
+interface Patch {
+  readonly risk: string;
+  isMissing(context: ClusterContext, pod: PodFacts): boolean;
+}
+
+const statePatches: readonly Patch[] = [
+  {
+    risk: "Job snapshots can lose entries.",
+    isMissing: (context, pod) => agentOf(context, pod)?.snapshotsPatched === false,
+  },
+  {
+    risk: "A job whose keys or state are not Serializable, such as plain records, can lose its state when it restarts.",
+    isMissing: lacksJobClassesPatch,
+  },
+];
+
+const resultsPatch: Patch = {
+  risk: "Map sinks, windows and timeouts can give wrong results.",
+  isMissing: (context, pod) => agentOf(context, pod)?.resultsPatched === false,
+};
+
+/** A rolling update would restart the jobs on the very members that lack the patches, so a stop comes first. */
+function describeMissingPatches(context: ClusterContext, patches: readonly Patch[]): string | undefined {
+  const pods = context.pods.filter((pod) => patches.some((patch) => patch.isMissing(context, pod)));
+  if (pods.length === 0) return undefined;
+  const risks = patches.filter((patch) => pods.some((pod) => patch.isMissing(context, pod))).map(({ risk }) => risk);
+  const { metadata } = context.cluster;
   const target = `${metadata.name} -n ${metadata.namespace}`;
   return (
-    `To load the current agent, stop and start the cluster: kubectl jet stop ${target} --wait && kubectl jet start ${target}. ` +
-    `If the classes of all keys and state are Serializable, a rolling update is enough: ${restartCommand(metadata)}`
-  );
-}
-
-const enablePatch = (property: string) =>
-  `Use an image of Hazelcast ${newestTestedVersion} or earlier, without -Djetoperator.${property}=false. The start of the member's log names any other cause.`;
-
-const firstAgentForJobClasses = 4;
-
-function unpatchedJobClasses(context: ClusterContext): string | undefined {
-  const unpatched = context.pods.filter((pod) => lacksJobClassesPatch(context, pod));
-  if (unpatched.length === 0) return undefined;
-  const remedy = unpatched.some((pod) => (agentOf(context, pod)?.version ?? 0) < firstAgentForJobClasses)
-    ? loadCurrentAgent(context)
-    : `${enablePatch("patchJobClasses")} Make that change while the cluster is stopped, because a rolling update restarts the jobs.`;
-  const names = unpatched.map(({ name }) => name).join(", ");
-  return (
-    "A job whose keys or state are not Serializable, such as plain records, can lose its state when it restarts, " +
-    `because these members lack the operator's patch for job classes: ${names}. ${remedy}`
-  );
-}
-
-function unpatchedSnapshots(context: ClusterContext): string | undefined {
-  const unpatched = context.pods.filter((pod) => agentOf(context, pod)?.snapshotsPatched === false);
-  if (unpatched.length === 0) return undefined;
-  const remedy = unpatched.some((pod) => agentOf(context, pod)?.version === undefined)
-    ? loadCurrentAgent(context)
-    : enablePatch("patchSnapshots");
-  const names = unpatched.map(({ name }) => name).join(", ");
-  return `Job snapshots can lose entries, because these members do not report the operator's snapshot patch: ${names}. ${remedy}`;
-}
-
-function unpatchedResults(context: ClusterContext): string | undefined {
-  const unpatched = context.pods.filter((pod) => agentOf(context, pod)?.resultsPatched === false);
-  if (unpatched.length === 0) return undefined;
-  const names = unpatched.map(({ name }) => name).join(", ");
-  return (
-    `Map sinks, windows and timeouts can give wrong results, because these members do not report the operator's corrections: ${names}. ` +
-    "Remove any option that turns them off, and load the current agent. If a job has a window over an event journal, stop and start the cluster. " +
-    `Otherwise a rolling update is enough: ${restartCommand(context.cluster.metadata)}`
+    `These members lack patches of the operator's agent: ${pods.map(({ name }) => name).join(", ")}. ${risks.join(" ")} ` +
+    "Their agent is outdated or turned off, unless the start of their log names another cause. " +
+    `Stop the cluster, remove any -Djetoperator option that turns them off, and start it: kubectl jet stop ${target} --wait && kubectl jet start ${target}. ` +
+    `If all keys and state are Serializable and no window reads an event journal, a rolling update is enough: ${restartCommand(metadata)}`
   );
 }

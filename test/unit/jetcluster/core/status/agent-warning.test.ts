@@ -26,17 +26,19 @@ test.each([
   [patched, true, undefined],
   [undefined, true, undefined],
   [{ ...unpatched, resultsPatched: true }, false, undefined],
-  [unpatched, false, expect.stringMatching(/^Map sinks.*: orders-0\. .*restart-at/)],
-  [{ ...patched, resultsPatched: false }, true, expect.stringMatching(/^Map sinks.*: orders-0\. /)],
-  [unpatched, true, expect.stringMatching(/: orders-0\. .*5\.7/)],
+  [unpatched, false, expect.stringMatching(/: orders-0\. Map sinks.*restart-at/)],
+  [{ ...patched, resultsPatched: false }, true, expect.stringMatching(/: orders-0\. Map sinks/)],
   [
-    { ...patched, version: 3, jobClassesPatched: false },
+    { ...patched, jobClassesPatched: false },
     true,
-    expect.stringMatching(/: orders-0\. .*jet stop.*jet start/),
+    expect.stringMatching(/: orders-0\. A job whose keys.*-Djetoperator/),
   ],
-  [{ ...patched, jobClassesPatched: false }, true, expect.stringMatching(/: orders-0\. .*patchJobClasses/)],
   [{ ...patched, jobClassesPatched: false }, false, undefined],
-  [absent, true, expect.stringMatching(/: orders-0\. .*restart-at/)],
+  [
+    absent,
+    true,
+    expect.stringMatching(/: orders-0\. Job snapshots.*whose keys.*Map sinks.*jet stop.*jet start.*restart-at/),
+  ],
 ])("the warning for the agent %j and a job with state: %s", (agent, keepsState, expected) => {
   expect(agentWarning(clusterContext(withFirstAgent(agent, { jobs: [{ keepsState }] })))).toEqual(expected);
 });
