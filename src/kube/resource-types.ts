@@ -63,6 +63,7 @@ export const resources = {
   pods: namespaced("", "v1", "pods", "Pod"),
   services: namespaced("", "v1", "services", "Service"),
   configMaps: namespaced("", "v1", "configmaps", "ConfigMap"),
+  limitRanges: namespaced("", "v1", "limitranges", "LimitRange"),
   secrets: namespaced("", "v1", "secrets", "Secret"),
   serviceAccounts: namespaced("", "v1", "serviceaccounts", "ServiceAccount"),
   persistentVolumeClaims: namespaced("", "v1", "persistentvolumeclaims", "PersistentVolumeClaim"),

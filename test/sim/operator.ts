@@ -190,6 +190,7 @@ export class OperatorProcess {
       substitutes: {
         observer: {
           namespaceTerminating: () => Promise.resolve(false),
+          limitedResources: () => Promise.resolve([]),
           warningEvents: createWarningEventSource(client, now),
           progress: { observe: async () => undefined },
           // In the simulation, every map entry has the same backup count as the jobs.

@@ -42,12 +42,15 @@ export const clusterItems = {
   },
   resources: {
     passed: "Memory and CPU are reserved, and no memory problem is known.",
-    problems: ({ spec: { resources: { requests = {}, limits = {} } = {} } }) => [
-      limits["memory"] === undefined && "Set spec.resources.limits.memory, which determines the heap size.",
-      isBelow(requests["memory"], limits["memory"]) &&
-        `The memory request ${requests["memory"]} is below the limit ${limits["memory"]}, so a full node may evict members. Make them equal.`,
-      (requests["cpu"] ?? limits["cpu"]) === undefined && "Set spec.resources.requests.cpu.",
-    ],
+    problems: ({ spec, status }) => {
+      const { requests = {}, limits = {} } = status?.inEffect?.resources ?? spec.resources ?? {};
+      return [
+        limits["memory"] === undefined && "Set spec.resources.limits.memory, which determines the heap size.",
+        isBelow(requests["memory"], limits["memory"]) &&
+          `The memory request ${requests["memory"]} is below the limit ${limits["memory"]}, so a full node may evict members. Make them equal.`,
+        (requests["cpu"] ?? limits["cpu"]) === undefined && "Set spec.resources.requests.cpu.",
+      ];
+    },
     conditions: ["MemorySafe"],
   },
   stop: {

@@ -43,7 +43,7 @@ export function noteRemainingSteps(draft: Draft): void {
     draft.note(
       "warning",
       "spec.resources.limits.memory",
-      "set it, or each member sizes its heap from the whole node's memory",
+      "set it to what your data needs, because it determines the heap size",
     );
   draft.note("warning", "spec.network.clients", "list your clients here. A NetworkPolicy blocks all others");
 }

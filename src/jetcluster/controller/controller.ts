@@ -33,6 +33,7 @@ import { createStateSizeSource } from "./observe/measure-state-size.ts";
 import { createObserver, type Observer, type ObserverDependencies } from "./observe/observer.ts";
 import { createProgressSource } from "./observe/poll-archive-job-progress.ts";
 import { createMemberSource } from "./observe/query-member-health-and-views.ts";
+import { readLimitedResources } from "./observe/read-limit-ranges.ts";
 import { createWarningEventSource } from "./observe/read-warning-events.ts";
 import { createClusterStates } from "./per-cluster-state.ts";
 import { classifyEvent, enqueueOptions, type Urgency } from "./predicates.ts";
@@ -139,6 +140,7 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs, now),
     deletedMembers: { client, rest: engine.rest },
     namespaceTerminating,
+    limitedResources: (namespace, signal) => readLimitedResources(client, namespace, signal),
     termination: createTerminationSource({ client: engine.termination, isLeader: deps.isLeader, namespaceTerminating }),
     warningEvents: createWarningEventSource(client, elapsed, createWarningIndex(client, elapsed)),
     progress: createProgressSource({ now: elapsed }),

@@ -61,6 +61,7 @@ const requiredPermissions = (namespace: string): Permission[] => [
   ...permissionsOn("jobs.batch", namespace, "get", "list", "watch", "create", "delete"),
   ...permissionsOn("cronjobs.batch", namespace, "get", "list", "watch", "create", "patch", "delete"),
   ...permissionsOn("events", namespace, "list", "create", "patch"),
+  ...permissionsOn("limitranges", namespace, "list"),
   ["get", "namespaces", namespace, namespace],
 ];
 

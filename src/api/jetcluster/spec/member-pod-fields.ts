@@ -38,7 +38,10 @@ export const resources = z
     requests: resourceList("Resources reserved for each member, for example `cpu: 2`.").exactOptional(),
     limits: resourceList("Resource limits of each member. The heap size is derived from `memory`.").exactOptional(),
   })
-  .describe(`Compute resources of each member. ${rollingUpdateNote}`);
+  .describe(
+    "Compute resources of each member. A cluster that starts empty defaults to a memory request and limit of 2Gi, " +
+      `and a CPU request of 100m. status.inEffect.resources shows the values in effect. ${rollingUpdateNote}`,
+  );
 
 /** The start script passes options through a shell, so whitespace and characters that a shell expands are rejected. */
 const jvmOption = text(

@@ -9,6 +9,7 @@ import { AlreadyExistsError } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/resource-types.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { archiveJob } from "../../core/desired/archive/archive-job.ts";
+import { withDefaultResources } from "../../core/model/memory/default-resources.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { effectTarget } from "../../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../../core/plan/step/step.ts";
@@ -82,7 +83,10 @@ function executeEffect(
   step: Extract<Step, { kind: "effect" }>,
 ): Promise<ExecutionResult> {
   const { observation, signal } = reconcile;
-  const context = buildDesiredContext(deps.settings, reconcile.observation, step);
+  // The defaults of a new StatefulSet are only in the ledger that is created with it.
+  const defaults = step.effect.kind === "CreateStatefulSet" ? step.effect.ledger.defaultResources : undefined;
+  const cluster = withDefaultResources(observation.cluster, defaults);
+  const context = buildDesiredContext(deps.settings, { ...observation, cluster }, step);
   return execute(step.effect, step.preconditions, {
     client: deps.client,
     engine: deps.engine,

@@ -38,6 +38,8 @@ export function cachedHashes(state: HashState, compute: ComputeHashes, { cluster
 }
 
 /** Returns a key that changes whenever an input of the hashes changes. */
-export function hashKey({ metadata }: JetCluster, engine: Engine): string {
-  return [metadata.uid, metadata.generation, metadata.annotations?.[annotation.restartAt], engine.version].join(" ");
+export function hashKey({ metadata, spec }: JetCluster, engine: Engine): string {
+  // The version and the resources can come from the ledger, so the generation does not cover them.
+  const resolved = [engine.version, JSON.stringify(spec.resources)];
+  return [metadata.uid, metadata.generation, metadata.annotations?.[annotation.restartAt], ...resolved].join(" ");
 }

@@ -8,6 +8,7 @@ import { childNames } from "../../../api/jetcluster/labels-annotations-and-names
 import type { Millis } from "../../../lib/millis.ts";
 import type { RejectedWrite } from "../../../runtime/rejected-write-backoff.ts";
 import type { StatefulSetFacts } from "../../core/model/child-object-facts.ts";
+import { recordedDefaultResources, withDefaultResources } from "../../core/model/memory/default-resources.ts";
 import type { Observation, RejectedRequest } from "../../core/model/observation.ts";
 import { serviceFamilies } from "../../core/model/pods/ip-families.ts";
 import {
@@ -59,13 +60,14 @@ export interface CacheReaderDependencies {
 export function readCaches(
   deps: CacheReaderDependencies,
   state: PerClusterState,
-  cluster: JetCluster,
+  stored: JetCluster,
 ): CachedObservation {
   const { caches } = deps;
-  const { namespace, name, uid } = cluster.metadata;
+  const { namespace, name, uid } = stored.metadata;
   const names = childNames(name);
-  const found = findOwnedStatefulSet(caches, cluster);
+  const found = findOwnedStatefulSet(caches, stored);
   const statefulSet = found && parseStatefulSet(found);
+  const cluster = withDefaultResources(stored, recordedDefaultResources(statefulSet));
   const engine = resolveDesiredEngine(cluster, statefulSet);
   const now = deps.now();
   const { own, earlier } = findClusterPods(caches, cluster);

@@ -12,6 +12,7 @@ import { jobsWithoutDryRuns } from "../../core/model/jobs/managed-jobs.ts";
 import { jobsToSample, loadWindowMillis } from "../../core/model/load/load-history.ts";
 import { dataMemberCount, membershipViews, undividedView } from "../../core/model/membership/group-members-by-view.ts";
 import type { KnownMember } from "../../core/model/membership/member-facts.ts";
+import { isSetInSpec, type ResourceName, resourceNames } from "../../core/model/memory/default-resources.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger, runningEngine } from "../../core/model/observed-ledger.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
@@ -62,6 +63,7 @@ export interface ObserverDependencies extends CacheReaderDependencies {
   readonly deletedMembers: DeletedMemberClients;
   /** Returns whether the namespace is being deleted. It is called only while a JetCluster in it is being deleted. */
   readonly namespaceTerminating: (namespace: string, signal: AbortSignal) => Promise<boolean>;
+  readonly limitedResources: (namespace: string, signal: AbortSignal) => Promise<readonly ResourceName[]>;
   readonly warningEvents: WarningEventSource;
   readonly progress: ProgressSource;
   readonly stateSize: StateSizeSource;
@@ -107,6 +109,7 @@ function queriedFacts(observation: Observation) {
     markers: observation.markers,
     heldPods: observation.heldPods,
     namespaceTerminating: observation.namespaceTerminating,
+    limitedResources: observation.limitedResources,
     warningEvents: observation.warningEvents,
     claimsAwaitingPod: observation.claimsAwaitingPod,
     archiveProgress: observation.archiveProgress,
@@ -135,6 +138,7 @@ async function observeCluster(
   const { members, jobs, sides } = await queryEngine(deps, state, cached, signal);
   const markers = await deps.markers.observe(state, { ...cached, members, jobs } as Observation, signal);
   const namespaceTerminating = deletionTimestamp !== undefined && (await deps.namespaceTerminating(namespace, signal));
+  const limitedResources = mayGetDefaultResources(cached) ? await deps.limitedResources(namespace, signal) : undefined;
   const archiveProgress = await progressRequest;
   // Reread the caches, because a member may have exited during the queries and be back before the next reconcile.
   const cachedAfterQueries = readCaches(deps, state, cluster);
@@ -159,8 +163,13 @@ async function observeCluster(
     cpu: state.loadSampler?.cpuPoints,
     markers,
     deletedMembers,
+    limitedResources,
   };
   return { ...observation, heldPods: await deps.termination.observe(state, observation, signal) };
+}
+
+function mayGetDefaultResources({ statefulSet, cluster }: CachedObservation): boolean {
+  return !statefulSet && resourceNames.some((name) => !isSetInSpec(cluster.spec, name));
 }
 
 async function queryEngine(

@@ -14,6 +14,7 @@ import type { JobFacts, JobsFacts } from "../model/jobs/engine-job-facts.ts";
 import { type JetJobsFacts, jetJobFacts } from "../model/jobs/jet-job-facts.ts";
 import { vanishedStatus } from "../model/loss/detect-vanished-jobs.ts";
 import type { ClusterState, MemberFacts } from "../model/membership/member-facts.ts";
+import { recordedDefaultResources, withDefaultResources } from "../model/memory/default-resources.ts";
 import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { claimFacts, podFacts, statefulSetFacts } from "../model/pods/kubernetes-objects-to-facts.ts";
@@ -42,16 +43,17 @@ export interface ClusterObjects {
  * Builds the observation that a forecast starts from: the current state of the cluster with the desired spec. Members
  * and jobs are taken from the status. The PodDisruptionBudget is assumed to block evictions already, because the
  * operator needs only a moment to make it do so.
- * @param cluster the edited JetCluster, with its current status
+ * @param edited the edited JetCluster, with its current status
  */
 export function buildInitialObservation(
-  cluster: JetCluster,
+  edited: JetCluster,
   objects: ClusterObjects,
   operator: OperatorSettings,
   now: Millis,
 ): Observation {
   const statefulSet = objects.statefulSet && statefulSetFacts(objects.statefulSet);
   const ledger = observedLedger({ statefulSet });
+  const cluster = withDefaultResources(edited, recordedDefaultResources(statefulSet));
   const { spec, status } = cluster;
   const edition = desiredEdition(spec);
   const engine = engineCapabilities(spec.version ?? ledger?.version ?? status?.version ?? newestVersion, edition);

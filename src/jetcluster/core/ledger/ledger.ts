@@ -54,6 +54,10 @@ export const unsavedSchema = z.object({ at: z.string(), jobs: z.array(z.string()
  * StatefulSet. It is written before the step that it describes, and in the same patch as the replicas that it refers
  * to. Its transitions are in transitions.ts and in the files named `*-transitions.ts`.
  */
+/** `memory` is both the request and the limit, and `cpu` is a request. */
+const defaultResourcesSchema = z.object({ memory: z.string().optional(), cpu: z.string().optional() });
+export type DefaultResources = z.output<typeof defaultResourcesSchema>;
+
 export const ledgerSchema = z.object({
   /** Incremented with each write. When a lost ledger is recovered, the highest epoch wins. */
   epoch: z.int().min(1),
@@ -61,6 +65,8 @@ export const ledgerSchema = z.object({
   uid: z.string().min(1),
   /** The engine version. It is resolved once and then kept, even if `spec.version` is absent. */
   version: z.string().min(1),
+  /** The members' resources where the spec sets none. They are chosen once, for a cluster that starts empty. */
+  defaultResources: defaultResourcesSchema.optional(),
   /**
    * The cluster size from which majorities are computed. It is never below the number of live data members, and is
    * raised in the same write as the replicas.

@@ -1,6 +1,7 @@
 import type { SerializationSettings } from "../../../api/jetcluster/engine-keys/saved-state-compatibility.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { Millis } from "../../../lib/millis.ts";
+import type { DefaultResources } from "../ledger/ledger.ts";
 import type { ProgressFacts } from "./archive/archive-job-progress.ts";
 import type { ArchiveFacts } from "./archive/archive-pvc-and-job-types.ts";
 import type { StateSizeFacts } from "./archive/state-size-types.ts";
@@ -72,6 +73,8 @@ export interface Observation {
   readonly deletionSeenAt: Millis | undefined;
   /** True if the namespace is being deleted, so nothing can be created in it. */
   readonly namespaceTerminating: boolean;
+  /** The resources that a LimitRange of the namespace governs. They are read only before the StatefulSet is created. */
+  readonly limitedResources?: readonly (keyof DefaultResources)[] | undefined;
   /** Objects (`Kind/name`) that have the name of a child but are not controlled by this JetCluster. */
   readonly nameConflicts: readonly string[];
   /** The writes that the API server rejected, and the commands that the engine rejected, on their last attempt. */

@@ -27,6 +27,7 @@ export interface RecoveredState {
   /** The highest epoch in any PVC stamp, or 0 if there is none. */
   readonly epoch: number;
   readonly version: string;
+  readonly defaultResources?: ClaimRecord["defaultResources"];
   /**
    * The engine's cluster ID when the cluster was last seen complete. It is set if the cluster was running and a
    * different ID would mean that its in-memory state is lost.
@@ -83,6 +84,7 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     epoch: newest?.epoch ?? 0,
     version: newest?.version ?? status?.version ?? observation.engine.version,
     clusterId: keepsStateOnMemberVolumes(observation) ? undefined : (status?.clusterId ?? newest?.clusterId),
+    defaultResources: newest?.defaultResources,
     unsaved: newest?.unsaved,
     loss: newest?.loss,
     splits: newest?.splits,

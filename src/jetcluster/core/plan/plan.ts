@@ -31,6 +31,7 @@ import { finishDeletion, syncFinalizer } from "./lifecycle/deletion.ts";
 import { endUnneededAcceptance } from "./lifecycle/end-eviction-acceptance.ts";
 import { startUpload, trackUpload, uploadWhileStopped } from "./lifecycle/keep-bucket-current.ts";
 import { overrideClusterState } from "./lifecycle/override-cluster-state.ts";
+import { withDefaultResourcesRecorded } from "./lifecycle/record-default-resources.ts";
 import { recordMemoryRisk } from "./lifecycle/record-memory-risk.ts";
 import { recoverLedger } from "./lifecycle/recover-ledger.ts";
 import { enforceReplicas } from "./lifecycle/revert-manual-scale.ts";
@@ -61,8 +62,8 @@ const rules: readonly Rule[] = [
   unlessDeleting(requires(statefulSetNotDeleting)),
   unlessDeleting(syncFinalizer),
   // Create the StatefulSet and the ledger, which all later rules need.
-  bootstrap,
-  recoverLedger,
+  withDefaultResourcesRecorded(bootstrap),
+  withDefaultResourcesRecorded(recoverLedger),
   withRepair([
     // These rules record facts. They come before the operations, which may wait for hours.
     adoptLedger,

@@ -1,0 +1,42 @@
+import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { DefaultResources } from "../../ledger/ledger.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import {
+  chooseDefaultResources,
+  inferDefaultResources,
+  recordedDefaultResources,
+} from "../../model/memory/default-resources.ts";
+import { type RecoveredState, recoverState } from "../../model/reconstruct-lost-ledger.ts";
+import { startsWithoutBackup } from "../archive/bootstrap-from-backup.ts";
+import type { Rule } from "../rule-combinators.ts";
+
+/** Adds the members' default resources to the ledger that a rule creates or rebuilds. */
+export function withDefaultResourcesRecorded(rule: Rule): Rule {
+  return (context) => {
+    const step = rule(context);
+    if (step?.kind !== "effect") return step;
+    const { effect } = step;
+    if (effect.kind !== "CreateStatefulSet" && effect.kind !== "WriteLedger") return step;
+    const defaultResources = defaultsToRecord(context);
+    if (Object.keys(defaultResources).length === 0) return step;
+    return { ...step, effect: { ...effect, ledger: { ...effect.ledger, defaultResources } } };
+  };
+}
+
+/** A cluster that has state, or restores some, gets no new defaults, because its data may need more memory. */
+function defaultsToRecord(context: ClusterContext): DefaultResources {
+  const { statefulSet, cluster, limitedResources = [] } = context;
+  if (statefulSet) return recordedDefaultResources(statefulSet) ?? {};
+  const recovered = recoverState(context);
+  if (!mayHaveState(context, recovered)) {
+    const isRestored = cluster.spec.restoreFrom !== undefined && !startsWithoutBackup(context);
+    return isRestored ? {} : chooseDefaultResources(cluster.spec, limitedResources);
+  }
+  return recovered?.defaultResources ?? inferDefaultResources(cluster.status?.inEffect?.resources);
+}
+
+function mayHaveState(context: ClusterContext, recovered: RecoveredState | undefined): boolean {
+  if (context.pods.length + context.earlierPods.length > 0) return true;
+  if (!recovered) return false;
+  return !recovered.ofPredecessor || recovered.archive !== undefined || keepsStateOnMemberVolumes(context);
+}
