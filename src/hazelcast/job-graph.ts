@@ -35,3 +35,12 @@ export function downstreamVertices(graph: JobGraph, vertex: string): ReadonlySet
   found.delete(vertex);
   return found;
 }
+
+/**
+ * Whether the job may hold state in its processors. Every stateful stage of a pipeline or an SQL statement receives its
+ * items by key or by broadcast, whatever the stage is called. A sink that does so keeps its data outside the job.
+ */
+export function mayHoldState({ edges }: JobGraph): boolean {
+  const senders = new Set(edges.map(({ from }) => from));
+  return edges.some(({ to, routing }) => senders.has(to) && (routing === "partitioned" || routing === "broadcast"));
+}

@@ -11,6 +11,12 @@ import { allJobsRun, edit, isSteady, submit } from "./user-actions.ts";
  * Mutants for jobs that were suspended by a member loss or on the smaller side of a split, and for jobs that disappear.
  */
 export const jobMutants: readonly Mutant[] = [
+  ...["roll", "grow", "shrink", "stop"].map((change) => ({
+    name: `a job without a guarantee is not asked about: ${change}`,
+    caughtBy: "unsavedJobStateIsKept",
+    plan: mutateObservation((seen) => mapJobs(seen, ({ hasUnsavedState: _, ...job }) => job)),
+    workloads: [`unsaved job state, then ${change}`],
+  })),
   {
     name: "a waiting job is resumed as soon as the view is complete",
     caughtBy: "resumeOnQuorum",

@@ -1,6 +1,7 @@
 import {
   allJobsRun,
   crash,
+  deletePod,
   edit,
   heal,
   isSplit,
@@ -23,8 +24,28 @@ const whenFixedJobRecorded = { when: ledgerListsUnscaledJob("fixed"), pause: [0,
 const suspendMinoritySpec = { splitBrain: { minority: "SuspendJobs" as const } };
 const pauseSeconds = (least: number, most: number) => ({ pause: [least * 1_000, most * 1_000] }) as const;
 
+const submitUnsavedJob = submit("unsaved", { protected: false, guaranteed: false, isStateful: true }, { when: isSteady });
+const acceptUnsavedJob = edit({ losslessRestart: { mayLose: ["job/unsaved"] } }, pauseSeconds(60, 120));
+const plannedChanges = {
+  roll: { jvm: { heapPercent: 50 } },
+  grow: { replicas: 5 },
+  shrink: { replicas: 1 },
+  stop: { suspend: true },
+};
+const unsavedStateWorkloads = Object.entries(plannedChanges).map(([name, change]) => ({
+  name: `unsaved job state, then ${name}`,
+  spec: { replicas: 3 },
+  acts: [submitUnsavedJob, edit(change, { when: allJobsRun, ...pauseSeconds(60, 90) }), acceptUnsavedJob],
+}));
+
 /** Workloads in which a member loss or a split suspends jobs, or a job's record is lost. */
 export const jobWorkloads: readonly Workload[] = [
+  ...unsavedStateWorkloads,
+  {
+    name: "unsaved job state holds up a change for good, but no deleted pod",
+    spec: { replicas: 3 },
+    acts: [submitUnsavedJob, edit(plannedChanges.grow, whenJobsRun), deletePod(1, pauseSeconds(60, 90))],
+  },
   {
     name: "a member lost right after a job without auto-scaling began",
     spec: { replicas: 3 },

@@ -9,6 +9,7 @@ import { finishedConditionType } from "./model/job-controller.ts";
 import { type Job, losesEntries } from "./model/jobs.ts";
 import { specReplicas } from "./model/stateful-set-controller.ts";
 import { followStatusRemedies } from "./status-remedies.ts";
+import { jobsWithUnsavedState } from "./invariants/unsaved-job-state.ts";
 import type { World } from "./world.ts";
 
 /** The virtual time within which the cluster must converge after the last fault and the last edit, in milliseconds. */
@@ -59,6 +60,7 @@ const justifiedBlockReasons: Record<string, (world: World) => boolean> = {
   NotLossless: (world) => world.cluster?.spec.losslessRestart.mode === "Disabled" && !world.lossAccepted,
   JobsWouldStrand: (world) =>
     currentJobs(world).some((job) => job.quorum > desiredSize(world) && !isRefreshed(world, job)),
+  JobStateWouldBeLost: (world) => jobsWithUnsavedState(world).length > 0,
   SnapshotIncomplete: (world) => currentJobs(world).some((job) => losesEntries(job, memberCount(world))),
   SnapshotsTooLarge: (world) => currentJobs(world).some((job) => losesEntries(job, desiredSize(world))),
   StateLost: (world) => world.engine.losses.length > 0 || world.engine.startedAnew,

@@ -39,6 +39,7 @@ export const requiredCases: readonly string[] = [
   "JobsHealthy JobsWaiting",
   "JobsHealthy JobsVanished",
   "blocked: NotLossless",
+  "blocked: JobStateWouldBeLost",
   "blocked: JobsWouldStrand",
   "blocked: VolumesMissing",
   "blocked: StateLost",

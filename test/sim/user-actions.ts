@@ -339,6 +339,7 @@ export const submit = (
     readonly autoScaling?: boolean;
     readonly chunks?: number;
     readonly guaranteed?: boolean;
+    readonly isStateful?: boolean;
   },
   timing?: Partial<Pick<UserAction, "when" | "pause">>,
 ) => act(`submits ${id}`, (world) => world.engine.submit({ id, autoScaling: true, chunks: 1, ...job }), timing);

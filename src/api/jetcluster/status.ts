@@ -72,6 +72,10 @@ const job = z.object({
   ),
   protected: z.boolean().describe("Whether the job has split-brain protection.").exactOptional(),
   quorum: count().describe("Number of members that a protected job needs in order to run.").exactOptional(),
+  losesStateOnRestart: z
+    .boolean()
+    .describe("Set if the job has no processing guarantee and has a stage that may hold state.")
+    .exactOptional(),
   reason: longText().describe("Why the job is not running.").exactOptional(),
   suspendedBy: shortText()
     .describe("What suspended the job: `Request` (a user or the operator) or `Engine` (Hazelcast, after a failure).")

@@ -1,3 +1,4 @@
+import type { JobGraph } from "../../hazelcast/job-graph.ts";
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
 import { clusterStateFromOrdinal } from "../cluster-state-from-ordinal.ts";
 import { type Answer, excerpt, known, unknown } from "../known-or-unknown.ts";
@@ -30,6 +31,7 @@ import {
 import { formatJobId, type JobId, parseJobId } from "./job-id.ts";
 import { type JobList, type JobsAndMembers, listJobs, listJobsAndMembers } from "./list-jobs.ts";
 import { fetchLostEvents } from "./lost-journal-events.ts";
+import { readJobGraph } from "./read-job-graph.ts";
 
 export type { Job, JobList, JobStatus } from "./list-jobs.ts";
 
@@ -84,6 +86,8 @@ export interface EngineJobs {
     ids: readonly JobId[],
     signal: AbortSignal,
   ): Promise<Answer<ReadonlyMap<JobId, JobDetails>>>;
+  /** Reads the graph of a job, which never changes. It is undefined if the job has ended. */
+  graph(target: MemberTarget, id: JobId, signal: AbortSignal): Promise<Answer<JobGraph | undefined>>;
   /** Counts the stored snapshot entries of each job, summed over the two maps that its snapshots alternate between. */
   storedEntries(
     target: MemberTarget,
@@ -163,6 +167,7 @@ export function createEngineJobs(options: EngineJobsOptions = {}): EngineJobs {
   return {
     list: (target, signal) => ask(target, signal, listJobs, { receivedBytes: 2 * limits.receivedBytes }),
     details: (target, ids, signal) => read(target, signal, (session) => readDetails(session, ids)),
+    graph: (target, id, signal) => ask(target, signal, (session) => readJobGraph(session, id)),
     storedEntries: (target, ids, signal) =>
       read(
         target,

@@ -349,7 +349,7 @@ test("the status lists before a stop exactly what is missing after it, for every
   expect(condition(warned, "AllStateKept")).toMatchObject({ status: "False", reason: "StateNotKept" });
   expect(condition(warned, "LosslessReady")).toMatchObject({ status: "True" });
   const recordings = recordStatuses(west);
-  await west.apply({ ...open, suspend: true });
+  await west.apply({ ...open, suspend: true, losslessRestart: { ...open.losslessRestart, mayLose: ["job/none-*"] } });
   const stopped = await west.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
   await west.apply(open);
   await west.ready(1);
@@ -358,9 +358,9 @@ test("the status lists before a stop exactly what is missing after it, for every
   const after = await runHoldingsProgram(clusterHost, target, "show");
   const missing = Object.keys(before).filter((each) => after[each] !== before[each]);
   expect(missing).toEqual(expect.arrayContaining(["job/none-0", "cache/sessions"]));
-  for (const { status } of [warned, stopped]) {
-    expect(status?.notKept?.map(({ kind, name }) => `${kind}/${name}`).sort()).toEqual(missing.sort());
-  }
+  const listed = ({ status }: typeof warned) => status?.notKept?.map(({ kind, name }) => `${kind}/${name}`).sort();
+  expect(listed(warned)).toEqual(missing.sort());
+  expect(listed(stopped)).toEqual(missing.filter((item) => !item.startsWith("job/none-")));
 });
 
 test("the status never advises the user to revert the cluster state that the operator set during that stop and start", () => {

@@ -25,6 +25,7 @@ import { snapshotsAreComplete } from "./snapshots-complete.ts";
 import { startsWithAllMembers } from "./start-complete.ts";
 import { stopOnlyWhenPassive } from "./stop-passive.ts";
 import { terminationInvariants } from "./terminations.ts";
+import { unsavedJobStateIsKept } from "./unsaved-job-state.ts";
 import { upgradeAccepted } from "./upgrade-accepted.ts";
 
 export const invariants: readonly Invariant[] = [
@@ -47,6 +48,7 @@ export const invariants: readonly Invariant[] = [
   oneMajority,
   jobQuorumIsMajority,
   snapshotsAreComplete,
+  unsavedJobStateIsKept,
   rejectionsAreReported,
   inMaintenanceWindow,
   ...archiveInvariants,

@@ -1,6 +1,7 @@
 import type { EngineJobs, JobDetails, MemberTarget } from "../../../src/engine/jobs/client.ts";
 import type { SnapshotCheck } from "../../../src/engine/jobs/detect-lost-snapshot-entries.ts";
 import { type Answer, unknown } from "../../../src/engine/known-or-unknown.ts";
+import type { JobGraph } from "../../../src/hazelcast/job-graph.ts";
 import type { JobResult } from "./deployment.ts";
 import type { Engine } from "./engine.ts";
 import type { RestFaults } from "./engine-rest.ts";
@@ -65,6 +66,7 @@ export function createSimJobs(
         known: true,
         value: new Map(ids.flatMap((id) => readJobDetails(subcluster, subcluster.jobs.get(id)))),
       })),
+    graph: (target, id) => request(target, ({ jobs }) => ({ known: true, value: toJobGraph(jobs.get(id)) })),
     storedEntries: (target, ids) =>
       request(target, (subcluster) => ({
         known: true,
@@ -238,6 +240,18 @@ function readJobDetails(subcluster: Subcluster, job: Job | undefined): [string, 
     timestamp: job.recordedAt,
   };
   return [[job.id, { config: { known: true, value: toJobConfig(job) }, record: { known: true, value: record } }]];
+}
+
+function toJobGraph(job: Job | undefined): JobGraph | undefined {
+  if (!job) return undefined;
+  const edge = { fromOrdinal: 0, toOrdinal: 0, distributed: true };
+  return {
+    vertices: ["source", "stage", "sink"].map((name) => ({ name, localParallelism: 1 })),
+    edges: [
+      { ...edge, from: "source", to: "stage", routing: job.isStateful ? "partitioned" : "unicast" },
+      { ...edge, from: "stage", to: "sink", routing: "partitioned" },
+    ],
+  };
 }
 
 function toJobConfig(job: Pick<Job, "protected" | "autoScaling" | "guaranteed">) {

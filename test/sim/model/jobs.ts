@@ -16,6 +16,8 @@ export interface Job {
    * starts without state every time.
    */
   readonly guaranteed: boolean;
+  /** True if the job has a keyed stage. It matters only without a guarantee. */
+  readonly isStateful?: boolean;
   status: JobStatus;
   /** The engine raises the quorum as members join and never lowers it. */
   quorum: number;
@@ -69,7 +71,7 @@ export interface Job {
 
 /** The settings that the user provides when submitting a job. */
 export type Submission = Pick<Job, "id" | "protected" | "autoScaling" | "chunks"> &
-  Partial<Pick<Job, "guaranteed" | "deployment" | "isUnpatched">>;
+  Partial<Pick<Job, "guaranteed" | "isStateful" | "deployment" | "isUnpatched">>;
 
 /** The number of in-flight operations on one member above which the engine silently drops snapshot entries. */
 const inFlightLimit = 1_000;

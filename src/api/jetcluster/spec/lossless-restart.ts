@@ -170,7 +170,8 @@ export const losslessRestart = z
           "Data that you accept losing in a stop, as `kind/name`, for example `job/clicks` or `cache/*`. " +
           "`*` matches any characters. Use the kinds shown in `status.notKept`. " +
           "Matching items are no longer reported there or in the AllStateKept condition. " +
-          "This only silences the warning; it does not change what is saved.",
+          "A job with state and without a processing guarantee holds up scaling, restarts and stops until it is listed here. " +
+          "The list does not change what is saved.",
       })
       .exactOptional(),
   })

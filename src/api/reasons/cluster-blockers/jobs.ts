@@ -37,6 +37,12 @@ export const jobReasons = {
     meaning: "Jobs must restart before the next member leaves. The operator waits 15 minutes at most.",
     advice: "Look for the job's error in the members' logs.",
   },
+  JobStateWouldBeLost: {
+    resolution: "RefusedEdit",
+    meaning: "Scaling, a restart or a stop would empty the state of a job that has no processing guarantee.",
+    advice:
+      "Give the job a guarantee, or list it in `spec.losslessRestart.mayLose`. See [Jobs without a guarantee](scaling.md#jobs-without-a-guarantee).",
+  },
   JobsUnknown: {
     resolution: "Transient",
     meaning: "The operator could not read a consistent job list. This is normal just after the master changes.",

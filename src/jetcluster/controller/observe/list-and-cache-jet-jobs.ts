@@ -17,6 +17,7 @@ import { jobListTiming } from "../timing.ts";
 import { type JobRecoveryState, withRecovery } from "../track-job-recovery.ts";
 import type { SnapshotCluster, SnapshotSource, SnapshotState } from "./check-snapshot-completeness.ts";
 import { areJobsEquivalent } from "./compare-job-lists.ts";
+import { readStatefulGraphs, type StatefulGraphs, withUnsavedState } from "./detect-unsaved-job-state.ts";
 import { type JobDetailSources, readJobFacts, unconfirmedJobFacts } from "./read-jet-job-details.ts";
 import { selectMemberTarget } from "./select-member-to-query.ts";
 import { type JobTransitions, withTransitionTimes } from "./track-job-transition-times.ts";
@@ -41,6 +42,7 @@ export interface JobState extends SnapshotState, JobRecoveryState {
   lastActiveSnapshots?: LastActive;
   jobTransitions?: JobTransitions;
   blockedJobWatches?: BlockedJobWatches;
+  statefulGraphs?: StatefulGraphs | undefined;
 }
 
 export interface JobListRequest {
@@ -101,7 +103,7 @@ export function createJobSource(
       const refreshed = pooledJobs && (await refreshJobFacts({ ...deps, jobs: pooledJobs, state }, before, signal));
       state.lastActiveSnapshots ??= new Map();
       const watched = refreshed && (await withSnapshotDelays(deps, state, before.cluster.target, refreshed, signal));
-      const facts = watched && withLastActive(watched, state.lastActiveSnapshots);
+      const facts = watched && withLastActive(withUnsavedState(watched, state.statefulGraphs), state.lastActiveSnapshots);
       const isSame = facts !== undefined && areJobsEquivalent(before.facts, facts);
       state.jobList = isSame ? { ...before, at: now(), facts } : { ...before, at: invalidatedAt };
       return isSame;
@@ -170,7 +172,8 @@ async function readConfirmedJobs(
   state.jobTransitions ??= new Map();
   const listed = await readJobFacts({ jobs, snapshots, state, wallClock }, cluster, list, signal);
   const watched = await withSnapshotDelays({ jobs, now }, state, cluster.target, listed, signal);
-  const facts = withLastActive(watched, state.lastActiveSnapshots);
+  state.statefulGraphs = await readStatefulGraphs(jobs, cluster.target, listed, state.statefulGraphs, signal);
+  const facts = withLastActive(withUnsavedState(watched, state.statefulGraphs), state.lastActiveSnapshots);
   const storedEntries = await readStoredEntryCounts(jobs, cluster.target, list, signal);
   return withTransitionTimes(facts, state.jobTransitions, storedEntries, now());
 }

@@ -26,6 +26,8 @@ import { isStopRequested } from "../model/spec/stop-or-restart-needed.ts";
 import { steadyStateGates } from "../plan/checks/cluster-health.ts";
 import { firstBlocker } from "../plan/checks/gates.ts";
 import { membershipChangeReliance, noUnacceptedSnapshotLoss } from "../plan/checks/job-snapshots-complete.ts";
+import { nameAndId } from "../model/jobs/job-status-queries.ts";
+import { jobsLosingState } from "../plan/checks/unsaved-job-state.ts";
 import { jobsWouldStrand } from "../plan/checks/job-status-and-quorum.ts";
 import { runningProtectionMet } from "../plan/checks/split-brain-minimum-size.ts";
 import { noLossDuringChange, unacknowledgedPartialLoss } from "../plan/checks/unacknowledged-data-loss.ts";
@@ -68,7 +70,6 @@ export function recommendForCluster(context: ClusterContext): AutoscalingStatus 
   const warning = [
     ...backoffWarning(context),
     ...unsuitableSettings(spec, settings.maxReplicas),
-    ...snapshotWarning(context),
   ].join(" ");
   return { ...result, resourcesHash, ...(warning && { warning }) };
 }
@@ -104,6 +105,8 @@ function heapPrediction(context: ClusterContext, currentSize: number): Recommend
 }
 
 function scaleUpRefusal(context: ClusterContext, size: number): string | undefined {
+  const [atRisk] = jobsLosingState(context);
+  if (atRisk) return `job ${nameAndId(atRisk)} would lose its state, and is not in spec.losslessRestart.mayLose`;
   const usage = context.memory?.usage;
   return usage && !canScaleUp(context, usage, size)
     ? describeHeapNeed(context, usage, duringScaleUp(usage, size))
@@ -132,12 +135,6 @@ function backoffWarning(context: ClusterContext): string[] {
   const backoff = activeBackoff(context);
   return backoff
     ? [`The pods of the last scale-up could not start, so the next one waits until ${backoff.until}.`]
-    : [];
-}
-
-function snapshotWarning(context: ClusterContext): string[] {
-  return jobsWithoutDryRuns(context).some(({ status, keepsState }) => status === "RUNNING" && keepsState === false)
-    ? ["A job takes no snapshots, so it loses its state in each scale-up."]
     : [];
 }
 

@@ -138,7 +138,7 @@ function jobsFromStatus({ status }: JetCluster, ledger: Ledger | undefined): Job
  * auto-scaling.
  */
 function jobFromStatus(
-  { id, name, status, protected: isProtected, quorum, reason, suspendedBy, snapshot }: StatusJob,
+  { id, name, status, protected: isProtected, quorum, reason, suspendedBy, snapshot, losesStateOnRestart }: StatusJob,
   ledger: Ledger | undefined,
 ): JobFacts {
   const { emitted = 0, stored = 0 } = snapshot ?? {};
@@ -153,6 +153,7 @@ function jobFromStatus(
     quorum,
     autoScaling: !ledger?.jobs?.unscaled?.jobs.includes(id),
     suspension: isByRequest ? "" : reason,
+    ...(losesStateOnRestart && { keepsState: false, hasUnsavedState: true }),
     ...(snapshot && { completeness: { kind, chunks: 0, emitted, stored } }),
   });
 }

@@ -62,6 +62,7 @@ const checksResolvedByEdit: readonly BlockReason[] = [
   "ArchiveOfOtherVersion",
   "BelowProtectionMinimum",
   "ConfigurationLosesState",
+  "JobStateWouldBeLost",
   "JobsWouldStrand",
   "MinorVersionChanged",
   "RestartWaits",

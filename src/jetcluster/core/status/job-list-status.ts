@@ -116,6 +116,7 @@ function jobStatus(job: JobFacts, context: ClusterContext): JobStatusEntry {
     status: job.status,
     ...(job.protected !== undefined && { protected: job.protected }),
     ...(job.quorum !== undefined && { quorum: job.quorum }),
+    ...(job.hasUnsavedState && { losesStateOnRestart: true }),
     ...suspensionFields(job),
     ...(job.snapshotsOverdueSince !== undefined && {
       reason: `no snapshot since ${toApiTimestamp(job.snapshotsOverdueSince)}`,

@@ -38,11 +38,10 @@ export interface JobFacts {
    * unprotected job.
    */
   readonly quorum: number | undefined;
-  /**
-   * False for a job without a processing guarantee. It has no snapshots, and therefore no state that an operation could
-   * lose.
-   */
+  /** False for a job without a processing guarantee. It has no snapshots, and starts empty after every restart. */
   readonly keepsState: boolean | undefined;
+  /** Set if such a job is running and has a stage that may hold state. */
+  readonly hasUnsavedState?: true;
   /**
    * The engine's reason for the suspension. It is empty both after a user's request and after a job without
    * auto-scaling lost a member, because the engine does not distinguish the two (observed on real engines). See

@@ -8,6 +8,8 @@ export interface JetJobFacts {
   readonly uid: string;
   readonly suspend: boolean;
   readonly deleting: boolean;
+  /** The spec turns snapshots off, so the user expects the job to restart empty. */
+  readonly declinesGuarantee?: true;
   /** The engine's ID of the current revision's job. */
   readonly jobId: string | undefined;
   /** The job IDs of the last revisions. A restore can bring one of these jobs back. */
@@ -35,6 +37,7 @@ export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
     suspend:
       spec.suspend || (metadata.deletionTimestamp !== undefined && (spec.deletionPolicy ?? "Retain") === "Retain"),
     deleting: metadata.deletionTimestamp !== undefined,
+    ...(spec.config?.processingGuarantee === "None" && { declinesGuarantee: true }),
     jobId: status?.jobId,
     revisionJobIds: (status?.revisions ?? []).map(({ jobId }) => jobId),
     lockRequest: status?.lockRequest,

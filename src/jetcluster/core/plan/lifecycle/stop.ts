@@ -24,6 +24,7 @@ import { noUnacceptedSnapshotLoss, snapshotLossAcceptance } from "../checks/job-
 import { memberVolumesExist } from "../checks/member-pvcs-exist-and-owned.ts";
 import { allPodsGone, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { resumeNextWaitingJob } from "../jobs/resume-jobs-after-member-loss.ts";
+import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { isRefusedEdit } from "../step/is-refused-spec-edit.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
@@ -47,6 +48,9 @@ export function stop(context: LedgerContext, because: StopReason): Step {
   if (!keepsStateWhenStopped(context) || hasNothingToLose(context)) {
     return stopLosingState(context, because, size);
   }
+  // The gates of the save come later, because one of them blocks evictions.
+  const unsaved = stopPolicy(context).asksAboutUnsavedJobState && context.jobs?.known && noUnsavedJobState(context);
+  if (unsaved) return waitOrBlocked(unsaved);
   if (usesArchive(context)) return stopToArchive(context, because);
   // A deletion does not wait for complete snapshots. After its deadline, members would stop without any last snapshot,
   // which is worse than a snapshot that lacks some entries.

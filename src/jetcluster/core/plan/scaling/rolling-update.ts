@@ -29,6 +29,7 @@ import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
+import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
@@ -56,13 +57,16 @@ export function beginRollingUpdate(context: LedgerContext): Step {
   // Wait for jobs that the previous operation has just resumed. The operator does not suspend a job that is still
   // starting, and a member that leaves meanwhile can make the job hang (see `jobsStarted`).
   const jobStartGates = hasIdlePod ? [] : [jobsStarted];
+  const replacesMembers = context.pods.some(({ templateHash }) => templateHash !== context.templateHash);
+  const isRepair = hasIdlePod || revertsSerialization;
+  const jobStateGates = replacesMembers && !isRepair ? [noUnsavedJobState] : [];
   const gates = noPodRuns(context)
     ? []
-    : [placementKnown, ...healthGates, ...jobListGates, ...jobStartGates, evictionsBlocked];
+    : [placementKnown, ...healthGates, ...jobListGates, ...jobStateGates, ...jobStartGates, evictionsBlocked];
   const blocker = protectionNotRaisedAbove(context, size) ?? firstBlocker(context, gates);
   if (blocker) return waitOrBlocked(blocker);
   const accepted =
-    gates.length === 0 || hasIdlePod || revertsSerialization ? undefined : snapshotLossAcceptance(context, reliance);
+    gates.length === 0 || isRepair ? undefined : snapshotLossAcceptance(context, reliance);
   return writeTemplate(context, accepted);
 }
 

@@ -21,6 +21,7 @@ import { runningProtectionMet } from "../checks/split-brain-minimum-size.ts";
 import { masterStaysDuringSuspicion } from "../checks/splits/merges-and-suspicions.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
 import { jobsToSuspendForScaleDown, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
+import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
@@ -50,6 +51,7 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
     ...staysUsable,
     noUnacceptedSnapshotLoss(reliance),
     fitsAfterScaleDown(desiredSize),
+    noUnsavedJobState,
     evictionsBlocked,
   ];
   const blocker = firstBlocker(context, gates);

@@ -6,6 +6,7 @@ import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
+import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
@@ -19,7 +20,7 @@ import { type Step, waitOrBlocked } from "../step/step.ts";
 export function updateRemainingPods(context: LedgerContext, base = context.ledger): Step | undefined {
   if (outdatedPods(context).length === 0 || context.statefulSet?.replicas === 1) return undefined;
   if (isUpdateHeldBySuspicion(context)) return undefined;
-  const blocker = firstBlocker(context, [healthy, noLossDuringChange, jobsKnown]);
+  const blocker = firstBlocker(context, [healthy, noLossDuringChange, jobsKnown, noUnsavedJobState]);
   if (blocker) return waitOrBlocked(blocker);
   const next = recordMembershipChange(base, { rollout: true }, observationTime(context));
   return planEffect(

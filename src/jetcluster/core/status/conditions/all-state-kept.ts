@@ -186,7 +186,7 @@ function lossMessage(lost: readonly UnsavedItem[]): string {
   const [first] = lost;
   const example = first && `${first.kind}/${first.name}`;
   return (
-    `Stopping all members would lose: ${parts.join("; ")}. This does not block a stop. ` +
-    `To silence the warning for a loss, add it to spec.losslessRestart.mayLose, for example "${example}".`
+    `Stopping all members would lose: ${parts.join("; ")}. Of these, only a job with state holds up a stop. ` +
+    `To accept a loss, add it to spec.losslessRestart.mayLose, for example "${example}".`
   );
 }

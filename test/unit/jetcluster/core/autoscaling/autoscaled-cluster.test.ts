@@ -185,10 +185,6 @@ describe("the status", () => {
     expect(eventsForStatusChange(status, status)).toEqual([]);
   });
 
-  test("warns about a job without snapshots", () => {
-    expect(recommendation({ jobs: [{ ...job, keepsState: false }] }).warning).toContain("loses its state");
-  });
-
   test("warns about few partition backups and a low CPU request", () => {
     const resources = { requests: { cpu: "500m" }, limits: { cpu: "1" } };
     expect(recommendation({ spec: { ...automatic, resources } }).warning).toMatch(/backupCount 1.*CPU request/);
