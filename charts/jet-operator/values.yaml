@@ -20,8 +20,8 @@ scope:
   # namespaces must already exist.
   namespaces: []
 
-# Use two in production, so that one takes over as soon as the Lease expires. Leader election is always enabled.
-replicas: 1
+# One replica works, and the other takes over as soon as the Lease expires. Leader election is always enabled.
+replicas: 2
 
 # Maximum number of concurrent reconciles.
 workers: 8
@@ -156,6 +156,7 @@ extraEnv: []
 nodeSelector: {}
 # These take precedence over the chart's own, which move the operator off a failed node early.
 tolerations: []
+# The replicas prefer separate nodes, unless you set podAntiAffinity here.
 affinity: {}
 topologySpreadConstraints: []
 priorityClassName: ""

@@ -24,7 +24,11 @@ const whenFixedJobRecorded = { when: ledgerListsUnscaledJob("fixed"), pause: [0,
 const suspendMinoritySpec = { splitBrain: { minority: "SuspendJobs" as const } };
 const pauseSeconds = (least: number, most: number) => ({ pause: [least * 1_000, most * 1_000] }) as const;
 
-const submitUnsavedJob = submit("unsaved", { protected: false, guaranteed: false, isStateful: true }, { when: isSteady });
+const submitUnsavedJob = submit(
+  "unsaved",
+  { protected: false, guaranteed: false, isStateful: true },
+  { when: isSteady },
+);
 const acceptUnsavedJob = edit({ losslessRestart: { mayLose: ["job/unsaved"] } }, pauseSeconds(60, 120));
 const plannedChanges = {
   roll: { jvm: { heapPercent: 50 } },

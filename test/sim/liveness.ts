@@ -5,11 +5,11 @@ import { desiredReplicas } from "../../src/jetcluster/core/model/spec/desired-an
 import { resources } from "../../src/kube/resource-types.ts";
 import { archiveProblem } from "./archive-liveness.ts";
 import { byOperator } from "./invariants/invariant.ts";
+import { jobsWithUnsavedState } from "./invariants/unsaved-job-state.ts";
 import { finishedConditionType } from "./model/job-controller.ts";
 import { type Job, losesEntries } from "./model/jobs.ts";
 import { specReplicas } from "./model/stateful-set-controller.ts";
 import { followStatusRemedies } from "./status-remedies.ts";
-import { jobsWithUnsavedState } from "./invariants/unsaved-job-state.ts";
 import type { World } from "./world.ts";
 
 /** The virtual time within which the cluster must converge after the last fault and the last edit, in milliseconds. */

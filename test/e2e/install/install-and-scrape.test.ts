@@ -165,7 +165,7 @@ describe("a real Prometheus with the chart's PodMonitors", () => {
     };
     const targets = await until("four targets that are up", up, waitOptions);
     const names = targets.map(({ labels: { pod } }) => pod?.replace(/^jet-operator-.*/, "the operator"));
-    expect(names.sort()).toEqual(["orders-0", "orders-1", "orders-2", "the operator"]);
+    expect(names.sort()).toEqual(["orders-0", "orders-1", "orders-2", "the operator", "the operator"]);
   });
 
   test("has the operator's metrics, labeled with the JetCluster's namespace and name", async () => {

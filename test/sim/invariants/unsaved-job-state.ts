@@ -11,7 +11,8 @@ export const unsavedJobStateIsKept: Invariant = {
   committed(world, commit) {
     const begun = byOperator(commit) && commit.resource === resources.statefulSets && begunChange(commit);
     // A repair and the save for deleted pods cannot wait for the user.
-    if (!begun || !world.truth.settled() || world.pods.some(({ metadata }) => metadata.deletionTimestamp)) return undefined;
+    if (!begun || !world.truth.settled() || world.pods.some(({ metadata }) => metadata.deletionTimestamp))
+      return undefined;
     const losing = jobsWithUnsavedState(world).filter(({ runsSince }) => !world.truth.recently(runsSince));
     return losing.length > 0 ? `a ${begun} began while ${losing.map(({ id }) => id).join(", ")} had state` : undefined;
   },

@@ -103,7 +103,8 @@ export function createJobSource(
       const refreshed = pooledJobs && (await refreshJobFacts({ ...deps, jobs: pooledJobs, state }, before, signal));
       state.lastActiveSnapshots ??= new Map();
       const watched = refreshed && (await withSnapshotDelays(deps, state, before.cluster.target, refreshed, signal));
-      const facts = watched && withLastActive(withUnsavedState(watched, state.statefulGraphs), state.lastActiveSnapshots);
+      const facts =
+        watched && withLastActive(withUnsavedState(watched, state.statefulGraphs), state.lastActiveSnapshots);
       const isSame = facts !== undefined && areJobsEquivalent(before.facts, facts);
       state.jobList = isSame ? { ...before, at: now(), facts } : { ...before, at: invalidatedAt };
       return isSame;

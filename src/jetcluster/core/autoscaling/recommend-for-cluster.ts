@@ -10,6 +10,7 @@ import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { isLedgerIdle } from "../ledger/ledger.ts";
 import { describeHeapNeed, withAllBackups } from "../messages/explain-memory-shortage.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
+import { nameAndId } from "../model/jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
 import { hasLoad, loadWindowMillis } from "../model/load/load-history.ts";
 import { hasLoss } from "../model/loss/list-unresolved-losses.ts";
@@ -26,11 +27,10 @@ import { isStopRequested } from "../model/spec/stop-or-restart-needed.ts";
 import { steadyStateGates } from "../plan/checks/cluster-health.ts";
 import { firstBlocker } from "../plan/checks/gates.ts";
 import { membershipChangeReliance, noUnacceptedSnapshotLoss } from "../plan/checks/job-snapshots-complete.ts";
-import { nameAndId } from "../model/jobs/job-status-queries.ts";
-import { jobsLosingState } from "../plan/checks/unsaved-job-state.ts";
 import { jobsWouldStrand } from "../plan/checks/job-status-and-quorum.ts";
 import { runningProtectionMet } from "../plan/checks/split-brain-minimum-size.ts";
 import { noLossDuringChange, unacknowledgedPartialLoss } from "../plan/checks/unacknowledged-data-loss.ts";
+import { jobsLosingState } from "../plan/checks/unsaved-job-state.ts";
 import { recommend } from "./recommend.ts";
 import type { JobInputs, RecommenderInputs } from "./recommender-types.ts";
 import { activeBackoff } from "./scale-up-backoff.ts";
@@ -67,10 +67,7 @@ export function recommendForCluster(context: ClusterContext): AutoscalingStatus 
     scaleUpRefusalAt: (larger) => scaleUpRefusal(context, larger),
     refusalAt: (smaller) => scaleDownRefusal(context, smaller),
   });
-  const warning = [
-    ...backoffWarning(context),
-    ...unsuitableSettings(spec, settings.maxReplicas),
-  ].join(" ");
+  const warning = [...backoffWarning(context), ...unsuitableSettings(spec, settings.maxReplicas)].join(" ");
   return { ...result, resourcesHash, ...(warning && { warning }) };
 }
 

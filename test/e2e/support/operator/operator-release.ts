@@ -60,7 +60,8 @@ export async function installOperator(options: ReleaseOptions): Promise<Release>
   await updateDefinitions();
   const scope =
     watches.length === 0 ? [] : [`--set=scope.namespaces={${watches.join(",")}}`, "--set=rbac.aggregate=false"];
-  const settings = [`--set=fullnameOverride=${name}`, ...image, ...scope];
+  // Tests stop the operator to see what happens without one, and a standby would compete for the processors.
+  const settings = [`--set=fullnameOverride=${name}`, "--set=replicas=1", ...image, ...scope];
   const release = releaseHandle({ name, namespace, watches, settings, values });
   await uninstallAll(name);
   await release.install();

@@ -20,7 +20,16 @@ export function helmIn({ namespace }: Installation, ...args: readonly string[]):
 async function upgrade(installation: Installation, path: string, image: readonly string[]): Promise<void> {
   const { name, watches } = installation;
   const scope = [`--set=scope.namespaces={${watches}}`, "--set=rbac.aggregate=false"];
-  await helmIn(installation, "upgrade", name, path, `--set=fullnameOverride=${name}`, ...image, ...scope);
+  await helmIn(
+    installation,
+    "upgrade",
+    name,
+    path,
+    `--set=fullnameOverride=${name}`,
+    "--set=replicas=1",
+    ...image,
+    ...scope,
+  );
 }
 
 export async function switchToCurrent(installation: Installation): Promise<void> {

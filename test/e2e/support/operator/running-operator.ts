@@ -4,8 +4,8 @@ import { until } from "../../../cluster/run.ts";
 /** A test's handle on the operator pod. */
 export interface RunningOperator {
   /**
-   * Returns the name of the only operator pod that is not terminating.
-   * @throws Error if there is not exactly one.
+   * Returns the name of the only operator pod that is not terminating, or of the leader among several.
+   * @throws Error if there is no such pod.
    */
   pod(): Promise<string>;
   /** Returns the container's restart count. The container restarts when the operator loses its lease. */
@@ -30,15 +30,18 @@ export function runningOperator(
   release: string,
 ): RunningOperator & { leads(): Promise<void> } {
   const pods = `/api/v1/namespaces/${namespace}/pods`;
+  // Go through the API server, which runs on the node. The operator's NetworkPolicy otherwise admits only Prometheus.
+  const metricsOf = async (name: string) => String(await api.request("GET", `${pods}/${name}:8080/proxy/metrics`));
   const pod = async () => {
     const selector = encodeURIComponent(`app.kubernetes.io/instance=${release}`);
     const { items } = (await api.request("GET", `${pods}?labelSelector=${selector}`)) as { items: readonly Pod[] };
     const running = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-    if (running.length !== 1) throw new Error(`${running.length} pods of the operator; one is expected`);
-    return running[0]!.metadata.name;
+    for (const { metadata } of running) {
+      if (running.length === 1 || isLeader(await metricsOf(metadata.name).catch(String))) return metadata.name;
+    }
+    throw new Error(`none of the operator's ${running.length} pods leads`);
   };
-  // Go through the API server, which runs on the node. The operator's NetworkPolicy otherwise admits only Prometheus.
-  const metrics = async () => String(await api.request("GET", `${pods}/${await pod()}:8080/proxy/metrics`));
+  const metrics = async () => metricsOf(await pod());
   const restarts = async () => {
     const { status } = (await api.request("GET", `${pods}/${await pod()}`)) as {
       status: { containerStatuses: readonly { restartCount: number }[] };

@@ -1,4 +1,5 @@
 import type { V1Affinity, V1PodSpec, V1PodTemplateSpec, V1TopologySpreadConstraint } from "@kubernetes/client-node";
+import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames, label } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { contentHash } from "../../../../lib/hash.ts";
 import type { PodPart } from "../../../../lib/pod-template-fragment.ts";
@@ -141,24 +142,40 @@ function scheduling(context: DesiredContext): Partial<V1PodSpec> {
   const { spec } = context.cluster;
   const overrides = podOverrides(spec);
   const { affinity, topologySpreadConstraints } = spec.scheduling ?? {};
-  const spread = topologySpreadConstraints ??
-    overrides.topologySpreadConstraints ?? [spec.zoneAware ? requiredZoneSpread : preferredZoneSpread];
+  const ownAffinity = { ...overrides.affinity, ...affinity };
+  const spread = topologySpreadConstraints ?? overrides.topologySpreadConstraints ?? defaultSpread(spec, ownAffinity);
+  const preferences = spread ? [nodePreference] : [nodePreference, zonePreference];
   return {
     // Merge the affinities, so that setting a node affinity keeps the default pod anti-affinity.
-    affinity: { ...defaultAntiAffinity(context), ...overrides.affinity, ...affinity },
-    topologySpreadConstraints: spread.map((constraint) => ({
-      labelSelector: { matchLabels: selectorLabels(context) },
-      ...constraint,
-    })) as V1TopologySpreadConstraint[],
+    affinity: { ...antiAffinity(context, preferences), ...ownAffinity },
+    ...(spread && {
+      topologySpreadConstraints: spread.map((constraint) => ({
+        labelSelector: { matchLabels: selectorLabels(context) },
+        ...constraint,
+      })) as V1TopologySpreadConstraint[],
+    }),
   };
 }
 
-function defaultAntiAffinity(context: DesiredContext): V1Affinity {
-  const podAffinityTerm = {
-    topologyKey: "kubernetes.io/hostname",
-    labelSelector: { matchLabels: selectorLabels(context) },
-  };
-  return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [{ weight: 100, podAffinityTerm }] } };
+/**
+ * The scheduler weighs a spread constraint as much as all anti-affinity, so it can put two members on one node to even
+ * out the zones. Where possible, the zones are therefore a weaker term of the anti-affinity instead.
+ */
+function defaultSpread({ zoneAware }: JetClusterSpec, ownAffinity: { readonly podAntiAffinity?: unknown }) {
+  if (zoneAware) return [requiredZoneSpread];
+  return ownAffinity.podAntiAffinity ? [preferredZoneSpread] : undefined;
+}
+
+const nodePreference = { weight: 100, topologyKey: "kubernetes.io/hostname" };
+const zonePreference = { weight: 30, topologyKey: label.zone };
+
+function antiAffinity(context: DesiredContext, preferences: readonly (typeof nodePreference)[]): V1Affinity {
+  const labelSelector = { matchLabels: selectorLabels(context) };
+  const terms = preferences.map(({ weight, topologyKey }) => ({
+    weight,
+    podAffinityTerm: { topologyKey, labelSelector },
+  }));
+  return { podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: terms } };
 }
 
 const preferredZoneSpread = { maxSkew: 1, topologyKey: label.zone, whenUnsatisfiable: "ScheduleAnyway" };

@@ -26,10 +26,10 @@ import { remainingMembersSafe } from "../checks/members-connected-and-safe.ts";
 import { allNodesReachable, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
+import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
-import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
@@ -65,8 +65,7 @@ export function beginRollingUpdate(context: LedgerContext): Step {
     : [placementKnown, ...healthGates, ...jobListGates, ...jobStateGates, ...jobStartGates, evictionsBlocked];
   const blocker = protectionNotRaisedAbove(context, size) ?? firstBlocker(context, gates);
   if (blocker) return waitOrBlocked(blocker);
-  const accepted =
-    gates.length === 0 || isRepair ? undefined : snapshotLossAcceptance(context, reliance);
+  const accepted = gates.length === 0 || isRepair ? undefined : snapshotLossAcceptance(context, reliance);
   return writeTemplate(context, accepted);
 }
 

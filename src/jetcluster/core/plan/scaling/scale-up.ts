@@ -13,8 +13,8 @@ import { fitsDuringScaleUp } from "../checks/data-fits-in-memory.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown, jobsWouldStrand } from "../checks/job-status-and-quorum.ts";
 import { allNodesReachable } from "../checks/pods-ready-or-terminated.ts";
-import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
+import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 
@@ -23,7 +23,11 @@ import { type Step, waitOrBlocked } from "../step/step.ts";
  * are added, because both sides could otherwise grow to more than half of the former size.
  */
 export function scaleUp(context: LedgerContext, target: number): Step {
-  const blocker = healthy(context) ?? placementKnown(context, target) ?? fitsDuringScaleUp(context, target) ?? noUnsavedJobState(context);
+  const blocker =
+    healthy(context) ??
+    placementKnown(context, target) ??
+    fitsDuringScaleUp(context, target) ??
+    noUnsavedJobState(context);
   if (blocker) return waitOrBlocked(blocker);
   const from = context.replicas;
   const next = recordMembershipChange(context.ledger, { replicas: target, to: target }, observationTime(context));

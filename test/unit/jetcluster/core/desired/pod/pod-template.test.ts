@@ -178,22 +178,17 @@ describe("a member's pod", () => {
   test("prefers to spread over nodes and zones by default", () => {
     const { affinity, topologySpreadConstraints } = memberPod().spec ?? {};
     expect(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution).toBeUndefined();
-    expect(affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution).toEqual([
-      {
-        weight: 100,
-        podAffinityTerm: {
-          topologyKey: "kubernetes.io/hostname",
-          labelSelector: { matchLabels: { "jet-operator.io/cluster": "orders" } },
-        },
-      },
+    expect(affinity?.podAntiAffinity?.preferredDuringSchedulingIgnoredDuringExecution).toMatchObject([
+      { weight: 100, podAffinityTerm: { topologyKey: "kubernetes.io/hostname" } },
+      { weight: 30, podAffinityTerm: { topologyKey: "topology.kubernetes.io/zone" } },
     ]);
-    expect(topologySpreadConstraints).toEqual([
-      {
-        maxSkew: 1,
-        topologyKey: "topology.kubernetes.io/zone",
-        whenUnsatisfiable: "ScheduleAnyway",
-        labelSelector: { matchLabels: { "jet-operator.io/cluster": "orders" } },
-      },
+    expect(topologySpreadConstraints).toBeUndefined();
+  });
+
+  test("still prefers separate zones with the user's own anti-affinity", () => {
+    const podAntiAffinity = { requiredDuringSchedulingIgnoredDuringExecution: [] };
+    expect(memberPod({ scheduling: { affinity: { podAntiAffinity } } }).spec?.topologySpreadConstraints).toMatchObject([
+      { topologyKey: "topology.kubernetes.io/zone", whenUnsatisfiable: "ScheduleAnyway" },
     ]);
   });
 
@@ -218,7 +213,7 @@ describe("a member's pod", () => {
     expect(memberPod({ scheduling: { affinity: { podAntiAffinity } } }).spec?.affinity).toEqual({ podAntiAffinity });
     expect(memberPod({ scheduling }).spec?.affinity).toEqual({
       nodeAffinity: { anything: true },
-      podAntiAffinity: memberPod({}).spec?.affinity?.podAntiAffinity,
+      podAntiAffinity: { preferredDuringSchedulingIgnoredDuringExecution: [expect.objectContaining({ weight: 100 })] },
     });
     expect(memberPod({ scheduling: { topologySpreadConstraints: [] } }).spec?.topologySpreadConstraints).toEqual([]);
   });
