@@ -96,8 +96,9 @@ export function jobsWouldStrand(
   if (stranded.length === 0) return firstBlocker(context, [quorumsKnownExcept([...saved])]);
   const canRefresh = runningEngine(context).jobConfigUpdate;
   const isUndecided = ({ status, snapshotDelay }: JobFacts) => status === "COMPLETING" && snapshotDelay !== "Blocked";
-  const maySettle =
-    canRefresh && context.cluster.spec.jobs.quorumRefresh === "Automatic" && stranded.every(isUndecided);
+  const isAutomatic = context.cluster.spec.jobs.quorumRefresh === "Automatic";
+  const maySettle = canRefresh && isAutomatic && stranded.every(isUndecided);
+  const refresh = isAutomatic ? "get them to run" : "set spec.jobs.quorumRefresh to Automatic";
   const waitFirst = maySettle ? "wait until the jobs run again or count as blocked; otherwise " : "";
   return {
     check: "JobsWouldStrand",
@@ -106,9 +107,7 @@ export function jobsWouldStrand(
       .join(", "),
     needed: `jobs that can restart with ${formatCount(target, "member")}`,
     remedy: `${waitFirst}keep at least ${roundUpToOdd(Math.max(...stranded.map((job) => job.quorum ?? 0)))} members, or cancel the jobs${
-      canRefresh
-        ? ", or set spec.jobs.quorumRefresh to Automatic while they run: the operator then adapts them to the new size"
-        : ""
+      canRefresh ? `, or ${refresh}: the operator then adapts them to the new size` : ""
     }`,
   };
 }
