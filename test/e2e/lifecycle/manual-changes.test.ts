@@ -349,7 +349,7 @@ test("the status lists before a stop exactly what is missing after it, for every
   expect(condition(warned, "AllStateKept")).toMatchObject({ status: "False", reason: "StateNotKept" });
   expect(condition(warned, "LosslessReady")).toMatchObject({ status: "True" });
   const recordings = recordStatuses(west);
-  await west.apply({ ...open, suspend: true, losslessRestart: { ...open.losslessRestart, mayLose: ["job/none-*"] } });
+  await west.apply({ ...open, suspend: true, losslessRestart: { mayLose: ["job/none-*"] } });
   const stopped = await west.waitFor("stopped", (now) => condition(now, "Suspended")?.status === "True");
   await west.apply(open);
   await west.ready(1);

@@ -31,7 +31,6 @@ import { finishDeletion, syncFinalizer } from "./lifecycle/deletion.ts";
 import { endUnneededAcceptance } from "./lifecycle/end-eviction-acceptance.ts";
 import { startUpload, trackUpload, uploadWhileStopped } from "./lifecycle/keep-bucket-current.ts";
 import { overrideClusterState } from "./lifecycle/override-cluster-state.ts";
-import { withDefaultResourcesRecorded } from "./lifecycle/record-default-resources.ts";
 import { recordMemoryRisk } from "./lifecycle/record-memory-risk.ts";
 import { recoverLedger } from "./lifecycle/recover-ledger.ts";
 import { enforceReplicas } from "./lifecycle/revert-manual-scale.ts";
@@ -48,6 +47,7 @@ import { trackSplits } from "./loss/track-splits.ts";
 import { firstStep, type Rule, requires, unlessDeleting, withRepair } from "./rule-combinators.ts";
 import { deleteSurplusClaim } from "./scaling/delete-surplus-pvcs.ts";
 import { followRecommendation } from "./scaling/follow-recommendation.ts";
+import { withDefaultResourcesRecorded } from "./scaling/record-default-resources.ts";
 import { done, type Step } from "./step/step.ts";
 
 /** All rules of the planner, in the order in which they are evaluated. The first rule that returns a step wins. */

@@ -84,7 +84,7 @@ test.each([
   [["a", "a"], /Skipped.*second node/],
   [["a", "b"], /Passed/],
 ])("check judges operators on the nodes %j", async (nodes, result) => {
-  editDeployment('"replicas":1', `"replicas":${nodes.length}`);
+  editDeployment('"replicas":2', `"replicas":${nodes.length}`);
   api.objects["leases"] = [leaseRenewedAt(now)];
   const status = { conditions: [{ type: "Ready", status: "True" }] };
   api.objects["pods"] = nodes.map((nodeName) => ({

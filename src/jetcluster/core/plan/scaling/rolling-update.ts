@@ -22,11 +22,11 @@ import {
   snapshotLossAcceptance,
 } from "../checks/job-snapshots-complete.ts";
 import { jobsKnown, jobsStarted } from "../checks/job-status-and-quorum.ts";
+import { noUnsavedJobState } from "../checks/jobs/unsaved-job-state.ts";
 import { remainingMembersSafe } from "../checks/members-connected-and-safe.ts";
 import { allNodesReachable, evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
-import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
 import { placementKnown } from "../checks/zone-and-address-assigned.ts";
 import { holdForSnapshots } from "../jobs/block-or-accept-snapshot-loss.ts";
 import { jobsToSuspend, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";

@@ -16,11 +16,11 @@ import {
   snapshotLossAcceptance,
 } from "../checks/job-snapshots-complete.ts";
 import { jobsKnown, jobsStarted, jobsWouldStrand } from "../checks/job-status-and-quorum.ts";
+import { noUnsavedJobState } from "../checks/jobs/unsaved-job-state.ts";
 import { evictionsBlocked } from "../checks/pods-ready-or-terminated.ts";
 import { runningProtectionMet } from "../checks/split-brain-minimum-size.ts";
 import { masterStaysDuringSuspicion } from "../checks/splits/merges-and-suspicions.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
-import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
 import { jobsToSuspendForScaleDown, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";

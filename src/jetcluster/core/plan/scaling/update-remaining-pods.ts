@@ -5,8 +5,8 @@ import { isUpdateHeldBySuspicion, outdatedPods } from "../checks/choose-next-out
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
 import { jobsKnown } from "../checks/job-status-and-quorum.ts";
+import { noUnsavedJobState } from "../checks/jobs/unsaved-job-state.ts";
 import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
-import { noUnsavedJobState } from "../checks/unsaved-job-state.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 

@@ -284,6 +284,7 @@ test("polls the archive pod for its progress in every observation", async () => 
 
     members: { observe: async () => [] },
     warningEvents: { observe: async () => ({ warningEvents: [], claimsAwaitingPod: [] }) },
+    limitedResources: async () => [],
     stateSize: { observe: () => ({}) },
     memory: { observe: () => undefined },
     load: { observe: () => undefined },

@@ -37,7 +37,7 @@ describe("a cluster that starts empty", () => {
 });
 
 describe("an existing cluster", () => {
-  const lost = { kind: "missing" } as const;
+  const lost = { kind: "absent" } as const;
   const quorum = { base: 3, needed: 2, live: 0 };
 
   test.each<[string, Case]>([

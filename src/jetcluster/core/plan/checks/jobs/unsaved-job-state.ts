@@ -1,11 +1,11 @@
-import { matchesAnyPattern } from "../../../../api/jetcluster/maps/match-name-patterns.ts";
-import { isLedgerIdle } from "../../ledger/ledger.ts";
-import type { ClusterContext } from "../../model/cluster-context.ts";
-import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
-import { nameAndId } from "../../model/jobs/job-status-queries.ts";
-import { jobsWithoutDryRuns, managingJetJob } from "../../model/jobs/managed-jobs.ts";
-import type { Gate } from "./gates.ts";
-import { jobsKnown } from "./job-status-and-quorum.ts";
+import { matchesAnyPattern } from "../../../../../api/jetcluster/maps/match-name-patterns.ts";
+import { isLedgerIdle } from "../../../ledger/ledger.ts";
+import type { ClusterContext } from "../../../model/cluster-context.ts";
+import type { JobFacts } from "../../../model/jobs/engine-job-facts.ts";
+import { nameAndId } from "../../../model/jobs/job-status-queries.ts";
+import { jobsWithoutDryRuns, managingJetJob } from "../../../model/jobs/managed-jobs.ts";
+import type { Gate } from "../gates.ts";
+import { jobsKnown } from "../job-status-and-quorum.ts";
 
 type NamedJob = { readonly id: string; readonly name?: string | undefined };
 
