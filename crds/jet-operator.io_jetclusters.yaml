@@ -577,7 +577,7 @@ spec:
                           format: int32
                     mayLose:
                       type: array
-                      description: Data that you accept losing in a stop, as `kind/name`, for example `job/clicks` or `cache/*`. `*` matches any characters. Use the kinds shown in `status.notKept`. Matching items are no longer reported there or in the AllStateKept condition. This only silences the warning; it does not change what is saved.
+                      description: Data that you accept losing in a stop, as `kind/name`, for example `job/clicks` or `cache/*`. `*` matches any characters. Use the kinds shown in `status.notKept`. Matching items are no longer reported there or in the AllStateKept condition. A job with state and without a processing guarantee holds up scaling, restarts and stops until it is listed here. The list does not change what is saved.
                       maxItems: 256
                       x-kubernetes-list-type: set
                       items:
@@ -2859,7 +2859,7 @@ spec:
                             reason: FieldValueForbidden
                 resources:
                   type: object
-                  description: Compute resources of each member. Changing it triggers a rolling update.
+                  description: Compute resources of each member. A cluster that starts empty defaults to a memory request and limit of 2Gi, and a CPU request of 100m. status.inEffect.resources shows the values in effect. Changing it triggers a rolling update.
                   properties:
                     requests:
                       type: object
@@ -4164,6 +4164,9 @@ spec:
                         minimum: 0
                         maximum: 2147483647
                         format: int32
+                      losesStateOnRestart:
+                        type: boolean
+                        description: Set if the job has no processing guarantee and has a stage that may hold state.
                       reason:
                         type: string
                         description: Why the job is not running.

@@ -592,7 +592,7 @@ spec:
                           format: int32
                     mayLose:
                       type: array
-                      description: Data that you accept losing in a stop, as `kind/name`, for example `job/clicks` or `cache/*`. `*` matches any characters. Use the kinds shown in `status.notKept`. Matching items are no longer reported there or in the AllStateKept condition. This only silences the warning; it does not change what is saved.
+                      description: Data that you accept losing in a stop, as `kind/name`, for example `job/clicks` or `cache/*`. `*` matches any characters. Use the kinds shown in `status.notKept`. Matching items are no longer reported there or in the AllStateKept condition. A job with state and without a processing guarantee holds up scaling, restarts and stops until it is listed here. The list does not change what is saved.
                       maxItems: 256
                       x-kubernetes-list-type: set
                       items:
@@ -2874,7 +2874,7 @@ spec:
                             reason: FieldValueForbidden
                 resources:
                   type: object
-                  description: Compute resources of each member. Changing it triggers a rolling update.
+                  description: Compute resources of each member. A cluster that starts empty defaults to a memory request and limit of 2Gi, and a CPU request of 100m. status.inEffect.resources shows the values in effect. Changing it triggers a rolling update.
                   properties:
                     requests:
                       type: object
@@ -4179,6 +4179,9 @@ spec:
                         minimum: 0
                         maximum: 2147483647
                         format: int32
+                      losesStateOnRestart:
+                        type: boolean
+                        description: Set if the job has no processing guarantee and has a stage that may hold state.
                       reason:
                         type: string
                         description: Why the job is not running.
@@ -6254,6 +6257,10 @@ rules:
   - apiGroups: [""]
     resources: [namespaces]
     verbs: [get]
+  # A new cluster gets default resources only if no LimitRange governs them.
+  - apiGroups: [""]
+    resources: [limitranges]
+    verbs: [list]
   # The operator records events. It lists them only when a pod or volume has been missing for a while, because the cause
   # is reported nowhere else.
   - apiGroups: [""]
@@ -6370,7 +6377,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: jet-operator-0.6.0
 spec:
-  replicas: 1
+  replicas: 2
   # The new pod waits on standby until the old one releases the Lease.
   strategy:
     type: RollingUpdate
@@ -6482,6 +6489,16 @@ spec:
               drop:
               - ALL
             readOnlyRootFilesystem: true
+      affinity:
+        podAntiAffinity:
+          preferredDuringSchedulingIgnoredDuringExecution:
+            - weight: 100
+              podAffinityTerm:
+                topologyKey: kubernetes.io/hostname
+                labelSelector:
+                  matchLabels:
+                    app.kubernetes.io/name: jet-operator
+                    app.kubernetes.io/instance: "jet-operator"
       tolerations:
         # By default, Kubernetes waits five minutes before it replaces a pod on a failed node. The first match applies.
         # A returning node keeps its taint for a few seconds, during which 0 would evict every new pod at once.

@@ -17,6 +17,7 @@ import { testPendingTemplate } from "./story/pending-template.ts";
 import { testBadImage, testSuspendingRoll } from "./story/rolling-updates.ts";
 import { testPause, testRefusedScaleDown, testScaleDown, testScaleUp } from "./story/scaling.ts";
 import { Story } from "./story/story.ts";
+import { testUnsavedJob } from "./story/unsaved-job.ts";
 
 describe.each(testedEngines)("a cluster of %s", (version) => {
   const story = new Story(version);
@@ -42,6 +43,7 @@ describe.each(testedEngines)("a cluster of %s", (version) => {
   testSuspendingRoll(story);
   testBadImage(story);
   testRefusedScaleDown(story);
+  testUnsavedJob(story);
   testPendingTemplate(story, () => {
     testKilledMember(story);
     testIdleOperator(story);

@@ -61,7 +61,8 @@ export function randomSpec(random: Random): JetClusterSpecInput {
     version: random.pick(["5.7.0", "5.5.0", "4.5.4"]),
     losslessRestart: { mode: random.pick(["Archive", "Archive", "Disabled"] as const) },
     jobs: { duringDisruption: random.pick(["KeepRunning", "Suspend"] as const) },
-    ...(random.chance(0.5) && { resources: { limits: { memory: "1Gi" } } }),
+    // A request alone leaves the members without a limit.
+    resources: random.chance(0.5) ? { limits: { memory: "1Gi" } } : { requests: { memory: "1Gi" } },
   };
   const hasBackups = spec.losslessRestart?.mode === "Archive" && random.chance(0.4);
   return hasBackups ? { ...spec, backup: { schedule: "* * * * *" } } : spec;

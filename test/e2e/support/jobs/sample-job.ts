@@ -41,6 +41,8 @@ export interface SampleJob {
   readonly protected?: boolean;
   /** Whether the engine restarts the job automatically after a member is lost. */
   readonly autoScaling?: boolean;
+  /** Submits the job without a JobConfig, so that it has neither a name nor a guarantee. */
+  readonly plain?: boolean;
 }
 
 /** The job's progress, as read from its output map. */
