@@ -6,6 +6,7 @@ import { benchCompact } from "./bench/compact/compact.ts";
 import { benchDowntime } from "./bench/downtime/downtime.ts";
 import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
 import { benchKafkaLag } from "./bench/kafka-lag.ts";
+import { benchMemberFaults } from "./bench/member-faults.ts";
 import { benchMigration } from "./bench/migration.ts";
 import { benchRestoreMap } from "./bench/restore-map.ts";
 import { benchResults } from "./bench/results.ts";
@@ -24,6 +25,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- downtime [--rounds=…] [--operations=…] [--workloads=…] [--sides=…] [--json=FILE] [--logs=DIRECTORY]`
  * - `npm run bench -- job-upgrade [--megabytes=…] [--rounds=…] [--members=…] [--json=FILE]`
  * - `npm run bench -- kafka-lag [--rounds=…]`
+ * - `npm run bench -- member-faults [--faults=…] [--sides=…]`
  * - `npm run bench -- restore-map [--rounds=…] [--megabytes=…]`
  * - `npm run bench -- migration [--rounds=…] [--entries=…]`
  * - `npm run bench -- results [--rounds=…]`
@@ -41,6 +43,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   downtime: benchDowntime,
   "job-upgrade": benchJobUpgrade,
   "kafka-lag": benchKafkaLag,
+  "member-faults": benchMemberFaults,
   "restore-map": benchRestoreMap,
   migration: benchMigration,
   results: benchResults,

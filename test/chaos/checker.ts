@@ -108,11 +108,13 @@ function checkBallast({ checkpoint, earlier, exceedsBackups, isReported }: Check
 
 /**
  * Returns the time from which a minority side may have acknowledged writes, or infinity if there was none. A frozen
- * member becomes such a side when the others expel it. An overloaded machine can also cause a split without any fault.
+ * member becomes such a side when the others expel it. An overloaded machine can also cause a split without any fault,
+ * but that is no excuse in an episode with resets, which would otherwise never fail.
  */
 function minoritySince({ steps, samples, startedAt }: CheckedEpisode): number {
   const isolating = steps.filter(({ kind, victims }) => victims && ["splitNetwork", "freezeMember"].includes(kind));
   if (isolating.length > 0) return Math.min(...isolating.map((step) => step.startedAt));
+  if (steps.some(({ kind }) => kind === "resetConnections")) return Number.POSITIVE_INFINITY;
   return samples.some(({ views }) => hasTwoSides(views)) ? startedAt : Number.POSITIVE_INFINITY;
 }
 

@@ -56,7 +56,6 @@ export interface Environment {
 
 const exampleSpec = (file: string) =>
   parse(readFileSync(join(import.meta.dirname, "../../examples/kafka", file), "utf8")).spec;
-const exampleCluster: JetClusterSpecInput = exampleSpec("cluster.yaml");
 const exampleJob: JetJobSpecInput = exampleSpec("job.yaml");
 const jarConfigMap = { name: "totals", key: "totals.jar" };
 export const clientLabels = { "jet-e2e/client": "yes" };
@@ -66,7 +65,6 @@ function clusterSpec(bucket: TestedBucket): JetClusterSpecInput {
     ...disposableSpec,
     ...archiveModeSpec(clientLabels),
     replicas: clusterSizes.small,
-    backupCount,
     version: "5.7.0",
     image: { repository: engineWithKafkaRepository },
     resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "700Mi" } },
@@ -75,20 +73,17 @@ function clusterSpec(bucket: TestedBucket): JetClusterSpecInput {
       ...testedDetection("Heartbeat").network,
       clients: [{ podSelector: { matchLabels: clientLabels } }, { ipBlock: { cidr: addresses.nodeLinks } }],
     },
-    jobs: { ...exampleCluster.jobs },
+    jobs: { allowJetJobs: true },
     splitBrain: { settleSeconds: 5 },
     backup: { keep: 2, to: { s3: bucket.s3() } },
     config: { properties: testedDetection("Heartbeat").properties },
   };
 }
 
-/** Returns the spec of the Kafka example, which is exactly-once and protected. Each label is another revision. */
+/** Returns the spec of the Kafka example without any job settings. Each label is another revision. */
 export function jobSpec({ input, output }: Pipeline, label: string): JobSpec {
-  return {
-    ...exampleJob,
-    jar: { configMap: jarConfigMap, arguments: [input, output, label] },
-    config: { ...exampleJob.config, snapshotIntervalSeconds: 2 },
-  };
+  const { config: _, ...spec } = exampleJob;
+  return { ...spec, jar: { configMap: jarConfigMap, arguments: [input, output, label] } };
 }
 
 /** Starts Kafka and its input. Call this while only the first node is up, so that no other has to import the image. */

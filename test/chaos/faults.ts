@@ -5,7 +5,7 @@ import { port } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost } from "../cluster/cluster.ts";
 import { startComponents } from "../cluster/components.ts";
 import { nodeProcesses } from "../cluster/holder.ts";
-import { healNetwork, splitNetwork } from "../cluster/network-split.ts";
+import { causeOutage, healNetwork, resetsBetween, splitNetwork } from "../cluster/network-split.ts";
 import { nodePlans } from "../cluster/paths.ts";
 import { run, until } from "../cluster/run.ts";
 import { engineProcesses, signalMembers } from "../e2e/support/members/member-processes.ts";
@@ -69,6 +69,15 @@ const isolateMember: StepRunner = async (context) => {
   return affected([victim], "isolated");
 };
 
+/** The result names no victim, because the member must stay in the cluster. */
+const resetConnections: StepRunner = async (context) => {
+  const [victim] = await chooseVictims(context, 1);
+  if (!victim) return noMember;
+  const cuts = resetsBetween(sidesAround(victim, context));
+  await causeOutage({ name: "chaos", cuts, port: port.member, seconds: context.step.seconds });
+  return { outcome: "Done", detail: `rejected the connections of ${victim.metadata.name}` };
+};
+
 function sidesAround(victim: Pod, { observer, sides }: StepContext): string[][] {
   const pods = observer.memberPods();
   const isVictim = (pod: Pod) => pod.metadata.name === victim.metadata.name;
@@ -126,6 +135,7 @@ export const faults: Record<FaultKind, StepRunner> = {
   exceedBackups: killMembers(backupCount + 1),
   freezeMember,
   splitNetwork: isolateMember,
+  resetConnections,
   killOperator,
   stopApiServer,
   stopBucket,

@@ -16,6 +16,7 @@ const stepKinds = [
   "scaleDownTooFar",
   "freezeSink",
   "deletePods",
+  "resetConnections",
 ] as const;
 
 /** The faults that can last for a whole run, with the steps that must wait for their end or would end them. */
@@ -26,7 +27,7 @@ const excludedByLastingFault = {
 
 export type LastingKind = keyof typeof excludedByLastingFault;
 export type ActionKind = (typeof actionKinds)[number];
-export type FaultKind = (typeof faultKinds)[number] | "exceedBackups" | "freezeSink";
+export type FaultKind = (typeof faultKinds)[number] | "exceedBackups" | "freezeSink" | "resetConnections";
 
 export interface Step {
   readonly kind: (typeof stepKinds)[number];
@@ -60,10 +61,11 @@ export interface Schedule {
 const longRunMinutes = 15;
 const maxEpisodesPerMinute = 4;
 
-/** Members expel an unresponsive member after 20 s, so a freeze may end before that, and a split does not. */
+/** Members expel an unresponsive member after 20 s, so a freeze may end before that, and a split does not. Resets always do. */
 const durationSeconds: Partial<Record<Step["kind"], readonly [low: number, high: number]>> = {
   freezeMember: [5, 45],
   splitNetwork: [30, 60],
+  resetConnections: [3, 10],
   stopApiServer: [5, 25],
   stopBucket: [20, 45],
   // Long enough for a job to count as blocked, and shorter than the two minutes for which the input is retried.
@@ -85,6 +87,7 @@ export function createSchedule({ seed, minutes }: Pick<Schedule, "seed" | "minut
     [createStep("freezeSink", extra), createStep("upgradeJob", extra)],
     // It gets no fault, because the members wait only briefly for an operator that cannot act.
     [createStep("deletePods", extra)],
+    [createStep("resetConnections", extra), createStep("upgradeJob", extra)],
   );
   return {
     seed,
@@ -92,7 +95,7 @@ export function createSchedule({ seed, minutes }: Pick<Schedule, "seed" | "minut
     jobCount: 2,
     weighted: true,
     episodes,
-    requiredEpisodes: actionKinds.length + 3,
+    requiredEpisodes: actionKinds.length + 4,
     finalEpisode,
   };
 }

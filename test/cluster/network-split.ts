@@ -39,12 +39,19 @@ export function rulesetFor(sides: readonly (readonly string[])[], port: number):
 export interface Cut {
   readonly from: readonly string[];
   readonly to: readonly string[];
-  /** Resets open connections, as a firewall does that has lost its state. New connections still get no response. */
-  readonly resets?: true;
+  /**
+   * The connections that get a TCP reset instead of silence. A firewall that has lost its state resets the open ones, and
+   * one that rejects packets resets all.
+   */
+  readonly resets?: "open" | "all";
 }
 
 export function cutsBetween(sides: readonly (readonly string[])[]): Cut[] {
   return sides.flatMap((from) => sides.filter((to) => to !== from).map((to) => ({ from, to })));
+}
+
+export function resetsBetween(sides: readonly (readonly string[])[]): Cut[] {
+  return cutsBetween(sides).map((cut) => ({ ...cut, resets: "all" }));
 }
 
 export interface Outage {
@@ -55,32 +62,53 @@ export interface Outage {
   readonly seconds: number;
 }
 
-/**
- * Resolves when the outage has ended. The kernel starts and ends it, because `nft` takes seconds on a busy machine. TCP
- * doubles its delay after each retransmission, so two more seconds can double the time for which a member is silent.
- */
-export async function causeOutage({ name, cuts, port, seconds }: Outage): Promise<void> {
-  const table = `${tableName}-${name}`;
-  const start = Math.ceil(Date.now() / 1_000) + 8;
-  const end = start + seconds;
-  await applyOnEveryNode(rulesetForCuts(table, cuts, port, `meta time >= ${start} meta time < ${end} `));
-  if (Date.now() > (start + 1) * 1_000) throw new Error("the machine is too busy to begin the outage on time");
-  await sleep(end * 1_000 - Date.now());
-  await applyOnEveryNode(deleteTableRuleset("ip", table));
+/** Causes an outage between pods, and resolves when it has ended. */
+export function causeOutage(outage: Outage): Promise<void> {
+  return runOutage(outage, { hook: "forward", apply: applyOnEveryNode });
 }
 
-function rulesetForCuts(table: string, cuts: readonly Cut[], port: number, condition = ""): string {
+/** Causes an outage between loopback addresses. The test must run in its own network namespace. */
+export function causeLoopbackOutage(outage: Outage): Promise<void> {
+  return runOutage(outage, { hook: "input", apply: (input) => run(["/usr/sbin/nft", "-f", "-"], { input }) });
+}
+
+interface Firewall {
+  readonly hook: "forward" | "input";
+  apply(ruleset: string): Promise<unknown>;
+}
+
+/**
+ * The kernel starts and ends the outage, because `nft` takes seconds on a busy machine. TCP doubles its delay after each
+ * retransmission, so two more seconds can double the time for which a member is silent.
+ */
+async function runOutage({ name, cuts, port, seconds }: Outage, { hook, apply }: Firewall): Promise<void> {
+  const table = `${tableName}-${name}`;
+  const start = Math.ceil(Date.now() / 1_000) + (hook === "forward" ? 8 : 3);
+  const end = start + seconds;
+  await apply(rulesetForCuts(table, cuts, port, { hook, condition: `meta time >= ${start} meta time < ${end} ` }));
+  if (Date.now() > (start + 1) * 1_000) throw new Error("the machine is too busy to begin the outage on time");
+  await sleep(end * 1_000 - Date.now());
+  await apply(deleteTableRuleset("ip", table));
+}
+
+function rulesetForCuts(table: string, cuts: readonly Cut[], port: number, { hook = "forward", condition = "" } = {}) {
   const rules = cuts
     .filter(({ from, to }) => from.length > 0 && to.length > 0)
     .flatMap(({ from, to, resets }) =>
-      ["dport", "sport"].map((end) => {
+      ["dport", "sport"].flatMap((end) => {
         const match = `    ${condition}ip saddr { ${from.join(", ")} } ip daddr { ${to.join(", ")} } tcp ${end} { ${port}, 7 }`;
-        return `${resets ? `${match} tcp flags & (syn | rst) == 0 reject with tcp reset\n` : ""}${match} drop\n`;
+        return verdicts[resets ?? "none"].map((verdict) => `${match} ${verdict}\n`);
       }),
     );
-  const chain = `  chain between {\n    type filter hook forward priority -10; policy accept;\n${rules.join("")}  }\n`;
+  const chain = `  chain between {\n    type filter hook ${hook} priority -10; policy accept;\n${rules.join("")}  }\n`;
   return `${deleteTableRuleset("ip", table)}table ip ${table} {\n${chain}}\n`;
 }
+
+const verdicts = {
+  none: ["drop"],
+  open: ["tcp flags & (syn | rst) == 0 reject with tcp reset", "drop"],
+  all: ["tcp flags & rst == 0 reject with tcp reset"],
+};
 
 /**
  * Drops all traffic to and from the node, while its kubelet and pods keep running. The link stays up, because taking it

@@ -1,4 +1,4 @@
-/** The manifests that the project recommends, read from the files from which users copy them. */
+/** The smallest manifests, and the production example as users copy it. */
 
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,13 +13,15 @@ import { sampleJobArguments } from "../e2e/support/jobs/sample-job.ts";
 import { condition, type TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import { removeClusters } from "../e2e/support/operator/operator-release.ts";
 import { sampleJobJar } from "../images/sample-job.ts";
+import type { VariantName } from "./results.ts";
 import { clientLabels, memberResources, type SharedProperties, sampleJob, type Variant } from "./variant.ts";
 
-const files = { readme: "README.md", production: "examples/production.yaml" };
+type ManifestName = Exclude<VariantName, "plain">;
 
-export function readManifests(name: keyof typeof files): { cluster: JetClusterSpecInput; job: JetJobSpecInput } {
-  const text = readFileSync(join(import.meta.dirname, "../..", files[name]), "utf8");
-  const objects = parseAllDocuments(/```yaml\n(.*?)```/s.exec(text)?.[1] ?? text).map((each) => each.toJS());
+export function readManifests(name: ManifestName): { cluster: JetClusterSpecInput; job: Partial<JetJobSpecInput> } {
+  if (name === "smallest") return { cluster: { replicas: 3, jobs: { allowJetJobs: true } }, job: {} };
+  const text = readFileSync(join(import.meta.dirname, "../../examples/production.yaml"), "utf8");
+  const objects = parseAllDocuments(text).map((each) => each.toJS());
   const specOf = (wanted: string) => objects.find(({ kind }) => kind === wanted).spec;
   return { cluster: specOf("JetCluster"), job: specOf("JetJob") };
 }
@@ -48,7 +50,7 @@ function adapt(
 
 const jobOf = (cluster: TestedCluster) => testedJob(cluster, `${cluster.name}-count`, () => undefined);
 
-export function recommended(name: keyof typeof files, adaptation: Adaptation): Variant {
+export function recommended(name: ManifestName, adaptation: Adaptation): Variant {
   const manifests = readManifests(name);
   const { replicas = 3 } = manifests.cluster;
   return {
@@ -61,7 +63,8 @@ export function recommended(name: keyof typeof files, adaptation: Adaptation): V
       await createSecrets(cluster);
       await cluster.apply(adapt(manifests.cluster, adaptation));
       await cluster.ready(replicas);
-      const jar = { configMap, arguments: sampleJobArguments(sampleJob) };
+      // With this argument, the program calls `newJob(pipeline)` and leaves the job's settings to the operator.
+      const jar = { configMap, arguments: [...sampleJobArguments(sampleJob), "plain=true"] };
       await jobOf(cluster).apply({ ...manifests.job, cluster: cluster.name, jar });
       await jobOf(cluster).ready();
     },

@@ -3,7 +3,7 @@
 import { markdownTable } from "../../scripts/generate/markdown-table.ts";
 import { type Anomaly, formatAnomalies } from "../consistency/checker.ts";
 
-export const variantNames = ["plain", "readme", "production"] as const;
+export const variantNames = ["plain", "smallest", "production"] as const;
 export type VariantName = (typeof variantNames)[number];
 
 export interface LossStatus {

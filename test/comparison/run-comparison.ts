@@ -72,7 +72,7 @@ async function startOperator(commit: string | undefined): Promise<void> {
     const [repository, tag] = reference.split(":");
     values.push(`--set=image.repository=${repository}`, `--set-string=image.tag=${tag}`);
   }
-  await installOperator({ name: "compare", watches: [namespaceOf("readme"), namespaceOf("production")], values });
+  await installOperator({ name: "compare", watches: [namespaceOf("smallest"), namespaceOf("production")], values });
 }
 
 async function runVariant(variant: Variant, cases: readonly Case[], record: (result: Result) => void): Promise<void> {

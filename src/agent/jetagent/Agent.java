@@ -18,6 +18,7 @@ import jetagent.results.JobClassesPatch;
 import jetagent.results.PassiveWaitPatch;
 import jetagent.results.ProcessorPatches;
 import jetagent.results.SnapshotWriterPatch;
+import jetagent.splits.ResetTolerance;
 import jetagent.splits.SplitWatcher;
 
 /** The entry point, which installs each duty that {@link jetagent.common.Duty} lists. */
@@ -46,6 +47,7 @@ public final class Agent {
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             System.out.println("Jobs will pause while this member leaves, because of " + unsupported);
         }
+        ResetTolerance.install();
         PassiveWaitPatch.install(instrumentation);
         ExpiredTransactionsPatch.install(instrumentation);
         // The agent runs before the member exists, and Hazelcast has no event for a new member.
@@ -64,6 +66,7 @@ public final class Agent {
             HazelcastInstance proxy = awaitMember();
             Termination.register(proxy);
             HazelcastInstance member = MemberInternals.withoutProxy(proxy);
+            ResetTolerance.register(member);
             AgentMetrics.register(member);
             SplitWatcher.register(member);
             StopPreparation.register(member);

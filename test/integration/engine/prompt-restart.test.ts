@@ -4,6 +4,7 @@ import process from "node:process";
 import { setTimeout as sleep } from "node:timers/promises";
 import { beforeAll, describe, expect, test } from "vitest";
 import { enginesToTest, fastStartOptions, startCluster, type TestCluster, type TestMember } from "./members.ts";
+import { acceptLikeProxy } from "./members-with-job.ts";
 
 const patiently = { timeout: 120_000, interval: 200 };
 const earlyAttempt = "try to start without the usual delay";
@@ -83,11 +84,11 @@ test("the option promptRestart=false leaves the restart to the engine", async ()
 });
 
 test.each(enginesToTest().filter((version) => !version.startsWith("4.")))(
-  "on %s, a member is removed early only if it has no partitions and has closed its port",
+  "on %s and behind a proxy, a member is removed early only if it has no partitions and does not reconnect",
   async (version) => {
-    // With these options, the engine itself removes no member within the test.
-    const options = ["-Dhazelcast.connection.monitor.max.faults=1000000", "-Dhazelcast.max.no.heartbeat.seconds=3600"];
-    await using cluster = await start(version, 3, ...options);
+    await using _proxy = await acceptLikeProxy();
+    // With this option, the engine itself removes no member within the test.
+    await using cluster = await start(version, 3, "-Dhazelcast.max.no.heartbeat.seconds=3600");
     const [master, next, crashing] = cluster.members as [TestMember, TestMember, TestMember];
     await master.command("timedJob plain false true");
     await expectJobs(master, { plain: "RUNNING" });

@@ -214,6 +214,21 @@ class EngineCompatibilityTest {
 
     @ParameterizedTest
     @MethodSource("engines")
+    void theInternalsOfLostOperationsExist(Engine engine) throws Exception {
+        Class<?> invocation = engine.load("com.hazelcast.spi.impl.operationservice.impl.Invocation");
+        assertDoesNotThrow(() -> invocation.getDeclaredMethod("notifyError", Object.class));
+        for (String name : asList("connection", "targetAddress"))
+            assertDoesNotThrow(() -> invocation.getDeclaredField(name));
+        for (String name : asList("Start", "Terminate")) {
+            Class<?> operation = engine.load("com.hazelcast.jet.impl.operation." + name + "ExecutionOperation");
+            assertDoesNotThrow(() -> operation.getDeclaredField("executionId"));
+        }
+        for (String name : asList("PutAllPartitionAware", "MultipleEntry", "Clear", "MapGetAll", "Size", "IsEmpty"))
+            engine.load("com.hazelcast.map.impl.operation." + name + "OperationFactory");
+    }
+
+    @ParameterizedTest
+    @MethodSource("engines")
     void theInternalsOfSuspicionsExist(Engine engine) throws Exception {
         Class<?> membership = engine.load("com.hazelcast.internal.cluster.impl.MembershipManager");
         Class<?> heartbeats = engine.load("com.hazelcast.internal.cluster.impl.ClusterHeartbeatManager");

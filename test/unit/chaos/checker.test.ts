@@ -63,6 +63,11 @@ test.each<[Property, string, Changes]>([
     "a write is lost after two faults of the same member",
     { steps: [...oneKilled, ...oneKilled], checkpoint: duringLost, statuses: report() },
   ],
+  [
+    "WritesKept",
+    "resets cause a split that loses a write, even if reported",
+    { steps: [step("resetConnections")], samples: samples(1, ["a"], []), checkpoint: duringLost, statuses: report() },
+  ],
   ["WritesKept", "a split loses an earlier write", { steps: split, checkpoint: earlyLost, statuses: report() }],
   ["OneSide", "the job runs on both sides", { steps: split, samples: samples(3, ["a"], ["job"]) }],
   ["Recovered", "the cluster does not become Ready", { checkpoint: notReady }],

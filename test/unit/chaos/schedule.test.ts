@@ -13,7 +13,7 @@ import {
 const schedules = Array.from({ length: 50 }, (_, index) => createSchedule({ seed: index + 1, minutes: 30 }));
 const episodes = schedules
   .flatMap((schedule) => schedule.episodes)
-  .filter(([step]) => !["scaleDownTooFar", "freezeSink", "deletePods"].includes(step?.kind ?? ""));
+  .filter(([step]) => !["scaleDownTooFar", "freezeSink", "deletePods", "resetConnections"].includes(step?.kind ?? ""));
 const kindsOf = (episode: Episode) => episode.map(({ kind }) => kind);
 const count = (episode: Episode, kinds: readonly string[]) => episode.filter(({ kind }) => kinds.includes(kind)).length;
 
@@ -31,7 +31,9 @@ test("a short run repeats the beginning of a long one, and stays within the back
 test("a 30-minute run has every kind of step, however slow the machine is", () => {
   for (const { episodes: all, requiredEpisodes } of schedules) {
     const kinds = new Set(all.slice(0, requiredEpisodes).flatMap(kindsOf));
-    expect(kinds).toEqual(new Set([...actionKinds, ...faultKinds, "scaleDownTooFar", "freezeSink", "deletePods"]));
+    expect(kinds).toEqual(
+      new Set([...actionKinds, ...faultKinds, "scaleDownTooFar", "freezeSink", "deletePods", "resetConnections"]),
+    );
   }
   expect(new Set(schedules.flatMap(({ finalEpisode = [] }) => kindsOf(finalEpisode)))).toEqual(new Set(finalKinds));
 });

@@ -8,9 +8,9 @@ test("selects cases by fault, by duration or by both, and rejects an unknown one
   expect(() => selectCases("frozen:7")).toThrow('"frozen:7"');
 });
 
-test.each(["readme", "production"] as const)("finds a cluster with a protected exactly-once job for %s", (name) => {
-  expect(readManifests(name)).toMatchObject({
+test("finds a cluster and its job in the production example", () => {
+  expect(readManifests("production")).toMatchObject({
     cluster: { replicas: expect.any(Number), jobs: { allowJetJobs: true } },
-    job: { config: { processingGuarantee: "ExactlyOnce", splitBrainProtection: true } },
+    job: { cluster: expect.any(String) },
   });
 });

@@ -7,9 +7,9 @@ const inexact: Finding = { ...kept, job: "inexact" };
 const denied = { stateLost: "False", reason: "StateKept", jobReportsLoss: false };
 const reported = { ...denied, stateLost: "Unknown", reason: "ViewsDiffer" };
 
-const results = (plain: Finding, readme: Finding, plainAfterLeave = plain): Result[] => [
+const results = (plain: Finding, smallest: Finding, plainAfterLeave = plain): Result[] => [
   { case: "frozen:25", variant: "plain", afterFault: plain, afterLeave: plainAfterLeave },
-  { case: "frozen:25", variant: "readme", afterFault: readme, afterLeave: readme },
+  { case: "frozen:25", variant: "smallest", afterFault: smallest, afterLeave: smallest },
 ];
 
 test.each([
@@ -27,9 +27,9 @@ test.each<[string, Result[]]>([
   ["lost a job", results(lost, { ...kept, job: "stopped", status: reported })],
   ["undid acknowledged operations", results(lost, { ...lost, status: denied })],
   ["did not report that its job was inexact", results(inexact, { ...inexact, status: denied })],
-  ["was not measured", [{ case: "frozen:25", variant: "readme", error: "no merge" }]],
+  ["was not measured", [{ case: "frozen:25", variant: "smallest", error: "no merge" }]],
 ])("fails if a manifest %s", (text, given) => {
-  expect(findFailures(given)).toEqual([expect.stringContaining(`In frozen:25, readme ${text}`)]);
+  expect(findFailures(given)).toEqual([expect.stringContaining(`In frozen:25, smallest ${text}`)]);
 });
 
 test("shows the second finding only if it differs from the first", () => {

@@ -20,6 +20,7 @@ public enum Duty {
     HOLD("hold"),
     SPLITS("splits"),
     HEAL_SUSPICIONS("healSuspicions", "4.5"),
+    TOLERATE_RESETS("tolerateResets", "4.5"),
     DEMOTE("demote", "4.5"),
     PROMPT_RESTART("promptRestart", "5.2"),
     POSTPONE_RESCALE("postponeRescale", "5.2"),

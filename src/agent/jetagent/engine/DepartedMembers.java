@@ -6,27 +6,23 @@ import com.hazelcast.instance.impl.Node;
 import com.hazelcast.internal.nio.ConnectionListener;
 import com.hazelcast.internal.partition.IPartition;
 import com.hazelcast.internal.server.ServerConnection;
-import com.hazelcast.spi.impl.executionservice.ExecutionService;
-import java.io.IOException;
-import java.net.ConnectException;
-import java.net.Socket;
 
 /**
- * A member that shuts down never announces that it is gone, so jobs wait until it has refused several connections.
- * For a member that has handed over all of its partitions, this accepts the first refusal (docs/decisions/0088).
+ * A member that shuts down never announces that it is gone, and {@link EndedProcesses} cannot see its end through a
+ * proxy. This removes a disconnected member that has no partitions, because it would take no data into a split.
  */
 public final class DepartedMembers implements ConnectionListener<ServerConnection> {
-    private static final int CONNECT_MILLIS = 200;
-
+    private final MemberInternals internals;
     private final Node node;
 
-    private DepartedMembers(Node node) {
-        this.node = node;
+    private DepartedMembers(HazelcastInstance member) {
+        internals = new MemberInternals(member);
+        node = MemberInternals.engineOf(member).getNode();
     }
 
     public static void register(HazelcastInstance member) {
-        Node node = MemberInternals.engineOf(member).getNode();
-        node.getServer().addConnectionListener(new DepartedMembers(node));
+        DepartedMembers listener = new DepartedMembers(member);
+        listener.node.getServer().addConnectionListener(listener);
     }
 
     @Override
@@ -37,9 +33,15 @@ public final class DepartedMembers implements ConnectionListener<ServerConnectio
     @Override
     public void connectionRemoved(ServerConnection connection) {
         Address address = connection.getRemoteAddress();
-        if (node.getClusterService().getMember(address) != null && areAllPartitionsElsewhere(address)) {
-            node.nodeEngine.getExecutionService().execute(ExecutionService.IO_EXECUTOR, () -> removeIfGone(address));
+        if (node.getClusterService().getMember(address) == null) {
+            return;
         }
+        // A member that is still there reconnects in the meantime.
+        internals.runInOneSecond(() -> {
+            if (areAllPartitionsElsewhere(address)) {
+                node.getClusterService().suspectAddressIfNotConnected(address);
+            }
+        });
     }
 
     private boolean areAllPartitionsElsewhere(Address address) {
@@ -49,22 +51,5 @@ public final class DepartedMembers implements ConnectionListener<ServerConnectio
             }
         }
         return true;
-    }
-
-    private void removeIfGone(Address address) {
-        // A member that has just joined may have received its first partition in the meantime.
-        if (refusesConnection(address) && areAllPartitionsElsewhere(address)) {
-            node.getLogger(DepartedMembers.class).info(address + " has no partitions and has closed its port.");
-            node.getClusterService().suspectAddressIfNotConnected(address);
-        }
-    }
-
-    private static boolean refusesConnection(Address address) {
-        try (Socket socket = new Socket()) {
-            socket.connect(address.getInetSocketAddress(), CONNECT_MILLIS);
-            return false;
-        } catch (IOException failure) {
-            return failure instanceof ConnectException;
-        }
     }
 }

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import jetagent.common.Duty;
 import jetagent.common.Time;
-import jetagent.engine.DepartedMembers;
 import jetagent.engine.JobTimers;
 import jetagent.engine.MemberInternals;
 
@@ -44,7 +43,6 @@ public final class PromptRestart extends MembershipAdapter {
         try {
             if (Duty.PROMPT_RESTART.isEnabled()) {
                 member.getCluster().addMembershipListener(new PromptRestart(member, instrumentation));
-                DepartedMembers.register(member);
             }
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             System.out.println("Jobs will restart up to two seconds later, because of " + unsupported);

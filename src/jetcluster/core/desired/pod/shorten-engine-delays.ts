@@ -4,9 +4,6 @@ import type { DesiredContext } from "../desired-state-inputs.ts";
 /**
  * Returns JVM options that shorten the fixed delays during which jobs stand still. They are system properties, so that
  * both `config.properties` and a later option in `jvm.options` override them.
- *
- * The connect timeout must keep its default. After a reset, three timeouts remove a member even if it is alive, so a
- * shorter one would split the cluster in an outage that the engine survives.
  */
 export function shorterDelayOptions(context: DesiredContext): string[] {
   if (keepsStateOnMemberVolumes(context)) return [];
