@@ -8,7 +8,8 @@ export const autoscalingReasons = {
   Underused: { meaning: "Fewer members would be enough. They are recommended once the delay has passed." },
   AtMaxReplicas: {
     meaning:
-      "The load or the data needs more than `maxReplicas` members, more members would hardly free any heap, or the data is too large to migrate to them.",
+      "The load or the data needs more than `maxReplicas` members, more members would hardly free any heap, the data is too large to migrate to them, " +
+      "or a job would lose its state.",
     advice: "Give each member more resources, or raise `maxReplicas` if the cluster has reached it.",
   },
   HotKey: {

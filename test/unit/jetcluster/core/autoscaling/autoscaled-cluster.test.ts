@@ -140,6 +140,13 @@ describe("the recommendation for five members, when the scale-down delay has pas
     ["garbage collection", { point: lagging(0.2), cpu: { garbageCollection: 0.3 } }, 5, "GarbageCollection", "30%"],
     ["unknown pauses", { point: lagging(0.2), cpu: { garbageCollection: undefined } }, 9, "Overloaded", "125%"],
     ["a queue that cannot migrate", { point: lagging(0.2), facts: withLargeQueue }, 5, "AtMaxReplicas", "heap"],
+    [
+      "a job whose state a scale-up would empty",
+      { point: lagging(0.2), jobs: [{ ...job, keepsState: false, hasUnsavedState: true }] },
+      5,
+      "AtMaxReplicas",
+      "mayLose",
+    ],
     ["a split", { point: lagging(0.2), ...split }, 5, "Observing", "connected"],
     ["an unknown job list", { jobs: "timeout" }, 5, "Observing", "jobs"],
     ["old samples", { point: (second) => (second < 500 ? {} : undefined) }, 5, "Observing", "orders"],
