@@ -48,10 +48,13 @@ async function expectNoNewResults(): Promise<void> {
 }
 
 test("deploys a job that is applied together with its cluster", async () => {
-  await job.apply(versionedSpec(name, { version: "v1" }));
+  await job.apply(versionedSpec(name, { version: "v1", plain: true }));
   await cluster.ready(1);
   reader = await nextReader(undefined, connectionTarget(cluster, version));
-  expect((await job.ready()).status).toMatchObject({ revision: 1, jobStatus: "RUNNING", jobId: expect.any(String) });
+  const { status } = await job.ready();
+  expect(status).toMatchObject({ revision: 1, jobStatus: "RUNNING", jobId: expect.any(String) });
+  const splitBrainProtection = !version.startsWith("4.");
+  expect(status?.inEffect).toMatchObject({ processingGuarantee: "ExactlyOnce", splitBrainProtection });
   await expectExactlyOnce(reader, name, ["v1"]);
 });
 
@@ -110,6 +113,15 @@ test("restarts the job with its state, and reports that data flows", async () =>
   );
   await job.ready();
   await expectExactlyOnce(reader, name, ["v1", "v2"]);
+});
+
+test("holds back an upgrade that adds a finding, until it is accepted", async () => {
+  const withList = versionedSpec(name, { version: "v3", behavior: "ListSink", protected: false });
+  await expectRefusedUpgrade(job, withList, { reason: "FindingNotAccepted", mentions: "RepeatedItems:listSink" });
+  await job.apply({ ...withList, acceptFindings: ["RepeatedItems:listSink(numbers)"] });
+  const { status } = await job.ready();
+  expect([status?.warnings, status?.inEffect?.splitBrainProtection]).toEqual([undefined, false]);
+  await expectExactlyOnce(reader, name, ["v1", "v2", "v3"]);
 });
 
 test("lists the state of a deleted JetJob, and discards it on request", async () => {

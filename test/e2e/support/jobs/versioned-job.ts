@@ -19,12 +19,13 @@ export interface Switches {
   /**
    * `FailAtStart` fails before its first snapshot. `FailOnRequest` fails while the map `failures` has the value `fail`
    * under the job's name. `Batch` writes three results and completes. `UnreliableSink` writes through the class of that
-   * name. The others describe what `main` does.
+   * name. `ListSink` also appends the numbers to a list. The others describe what `main` does.
    */
   readonly behavior?:
     | "FailAtStart"
     | "FailOnRequest"
     | "UnreliableSink"
+    | "ListSink"
     | "Batch"
     | "MainThrows"
     | "MainHangs"
@@ -39,6 +40,8 @@ export interface Switches {
   readonly lookupMillis?: number;
   /** Makes the program call `newJob(pipeline)` without a `JobConfig`. */
   readonly plain?: boolean;
+  /** The split-brain protection that the program sets. Defaults to true. */
+  readonly protected?: boolean;
   readonly keys?: number;
   /** Adds this many small keys to the state at once. They cause no results. */
   readonly idleKeys?: number;

@@ -27,7 +27,7 @@ import static com.hazelcast.jet.Util.entry;
 public final class VersionedJob {
 
     private enum Behavior {
-        Count, FailAtStart, FailOnRequest, UnreliableSink, Batch, MainThrows, MainHangs, NoJob, TwoJobs
+        Count, FailAtStart, FailOnRequest, UnreliableSink, ListSink, Batch, MainThrows, MainHangs, NoJob, TwoJobs
     }
 
     private static final long NO_LOOKUP = -1;
@@ -91,6 +91,9 @@ public final class VersionedJob {
                 : lookUp(pipeline.readFrom(timedNumbers(arguments.rate)).withNativeTimestamps(0), lookupMillis);
         if (behavior == Behavior.FailOnRequest) {
             numbers = failOnRequest(numbers, arguments.map);
+        }
+        if (behavior == Behavior.ListSink) {
+            numbers.writeTo(Sinks.list("numbers"));
         }
         numbers.groupingKey(number -> number.f0() % keys)
                 .mapStateful(
