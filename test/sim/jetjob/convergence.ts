@@ -98,6 +98,7 @@ function stateProblem({ base, foreignJobs }: JobWorld, history: JobHistory, jetJ
 /** While no job runs, a revision that fails its preparation or its checks is rolled back too. */
 function deservesRollback(history: JobHistory, program: string): boolean {
   if (mayFailToStart(program) || !canBePrepared(program) || wouldDropState(history, undefined)) return true;
+  if (mustBeHeld(history.jetJob.spec, history.jobs)) return true;
   return history.jobs.some((job) => job.program === program && job.missedFirstSnapshot);
 }
 

@@ -94,6 +94,12 @@ export const jobWorkloads: readonly JobWorkload[] = [
     ready(withdrawAcceptances("a")),
     upgrade("a", "risky"),
   ]),
+  story(
+    "finding in a program for a new engine",
+    "RolledBack",
+    [upgradeEngine, { ...upgrade("a", "risky"), ...now }],
+    older,
+  ),
   story("state dropped on purpose", "Ready", [upgrade("a", "renamed", { dropStateOf: ["count"] })]),
   story("failing preparations", "Ready", [
     upgrade("a", "missing"),

@@ -37,6 +37,7 @@ const skippedInputRisk =
   "records that arrive during an upgrade, a restart or a stop are skipped in Kafka partitions from which the job has never read";
 
 const kind = "KafkaStartsAtLatest";
+const riskAndAcceptance = `${skippedInputRisk}; add "${kind}" to spec.acceptFindings`;
 
 function unaccepted(spec: Acceptances, sources: readonly string[]): string[] {
   return sources.filter((stage) => !isFindingAccepted(spec, { kind, stage }));
@@ -50,7 +51,7 @@ export function describeSkippedInput(
   if (!sql || config?.processingGuarantee === "None") return undefined;
   const names = unaccepted(spec, mappingsThatSkipRecords(sql.statement, sql.mappings ?? []));
   if (names.length === 0) return undefined;
-  return `${skippedInputRisk}; add "${kind}" to spec.acceptFindings, or set 'auto.offset.reset' = 'earliest' in spec.sql.mappings for ${names.join(", ")}`;
+  return `${riskAndAcceptance}, or set 'auto.offset.reset' = 'earliest' in spec.sql.mappings for ${names.join(", ")}`;
 }
 
 export function describeSkippingSources(
@@ -59,7 +60,7 @@ export function describeSkippingSources(
 ): string | undefined {
   const names = unaccepted(spec, skippingSources).map((name) => `"${withoutSecrets(name)}"`);
   if (names.length === 0) return undefined;
-  return `${skippedInputRisk}; add "${kind}" to spec.acceptFindings, or set auto.offset.reset to earliest in the properties or the data connection of ${names.join(", ")}`;
+  return `${riskAndAcceptance}, or set auto.offset.reset to earliest in the properties or the data connection of ${names.join(", ")}`;
 }
 
 /** A failure alone does not count, because the job is resumed and then resolves its own transactions. */

@@ -75,7 +75,9 @@ export const findingTexts: Record<Exclude<FindingKind, "KafkaStartsAtLatest">, (
   }),
   JournalOfAnotherJob: (map) => ({
     harm: "Possible",
-    effect: `reads the journal of the map ${map}, which another job writes, so it gets events twice when that job repeats its writes after a crash or a restore`,
+    effect:
+      `reads the journal of the map ${map}, which another job writes, ` +
+      "so it gets events twice when that job repeats its writes after a crash or a restore",
     remedy: "do both steps in one job",
   }),
   IngestionTime: () => ({
