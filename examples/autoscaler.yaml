@@ -14,8 +14,6 @@ spec:
     hazelcast:
       map:
         default: {backup-count: 4} # backupCount does not apply to maps.
-  jobs:
-    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
     requests: {cpu: "2", memory: 4Gi} # With less CPU than its limit, a starved member would look idle.
     limits: {cpu: "2", memory: 4Gi}

@@ -5,7 +5,6 @@ metadata:
   name: dev
 spec:
   replicas: 1
-  jobs: {quorumRefresh: Automatic}
   backupCount: 0
   losslessRestart:
     mode: Disabled

@@ -8,7 +8,6 @@ metadata:
   name: trades
 spec:
   replicas: 3
-  jobs: {quorumRefresh: Automatic}
   licenseKeySecretRef: {name: hazelcast-license, key: key}
   losslessRestart:
     mode: HotRestart # Cannot be changed after the cluster is created.

@@ -12,10 +12,6 @@ spec:
   version: "5.7.0"
   jobs:
     allowJetJobs: true # Any user who can write a JetJob in this namespace can run code in the members.
-    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
-  resources:
-    requests: {cpu: 500m, memory: 2Gi}
-    limits: {cpu: "2", memory: 2Gi}
   network:
     clients:
       - podSelector:
@@ -29,10 +25,6 @@ metadata:
     jet-operator.io/restart-at: "1" # Change it to redeploy the job, for example after a Secret has changed.
 spec:
   cluster: invoices
-  deletionPolicy: Retain # If the JetJob is deleted by mistake, applying it again continues the job with its state.
   jar:
     image: registry.example.com/team/billing:1
     path: /jobs/job.jar
-  config:
-    processingGuarantee: ExactlyOnce
-    splitBrainProtection: true

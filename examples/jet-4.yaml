@@ -7,9 +7,6 @@ metadata:
 spec:
   replicas: 3
   version: "4.5.4"
-  resources:
-    requests: {cpu: 500m, memory: 2Gi}
-    limits: {cpu: "2", memory: 2Gi}
   network:
     clients:
       - podSelector:

@@ -6,10 +6,6 @@ metadata:
   name: stock
 spec:
   replicas: 3
-  jobs: {quorumRefresh: Automatic}
-  resources:
-    requests: {cpu: 500m, memory: 2Gi}
-    limits: {cpu: "2", memory: 2Gi}
   network:
     clients:
       - podSelector:

@@ -5,7 +5,6 @@ metadata:
   name: sessions
 spec:
   replicas: 3
-  jobs: {quorumRefresh: Automatic}
   config:
     hazelcast: # The content of a hazelcast.yaml below its root key.
       map:

@@ -6,14 +6,10 @@ metadata:
   name: shipments
 spec:
   replicas: 3
-  jobs: {quorumRefresh: Automatic}
   podSecurityContext:
     runAsUser: 1000680000
     runAsGroup: 1000680000
     fsGroup: 1000680000
-  resources:
-    requests: {cpu: 500m, memory: 2Gi}
-    limits: {cpu: "2", memory: 2Gi}
   network:
     clients:
       - podSelector:

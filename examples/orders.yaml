@@ -7,8 +7,7 @@ spec:
   replicas: 3
   jobs:
     allowJetJobs: true # Anyone who can write a JetJob in this namespace can run code in the members.
-    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
-  resources:
+  resources: # Less than the default of 2Gi, so that five members fit on a laptop.
     requests: {cpu: 100m, memory: 768Mi}
     limits: {cpu: "2", memory: 1Gi} # The JVM heap is 60% of the memory limit.
   network:

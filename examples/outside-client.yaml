@@ -7,7 +7,6 @@ metadata:
   name: quotes
 spec:
   replicas: 3
-  jobs: {quorumRefresh: Automatic}
   network:
     clients:
       - ipBlock: {cidr: 10.20.0.0/16} # The clients, or the nodes if the load balancer hides client addresses.
@@ -21,6 +20,3 @@ spec:
   # externalAccess:
   #   type: LoadBalancer
   #   annotations: {service.beta.kubernetes.io/aws-load-balancer-scheme: internal}
-  resources:
-    requests: {cpu: 500m, memory: 2Gi}
-    limits: {cpu: "2", memory: 2Gi}

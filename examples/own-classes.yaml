@@ -9,7 +9,6 @@ metadata:
   name: customers
 spec:
   replicas: 3
-  jobs: {quorumRefresh: Automatic}
   classPath:
     - name: store
       configMap: {name: store-v1} # Use a new name for each new JAR, to trigger a rolling update.
@@ -38,9 +37,6 @@ spec:
             jdbcUrl: jdbc:postgresql://warehouse:5432/shop
             user: shop
             password: "$SECRET{password}"
-  resources:
-    requests: {cpu: 500m, memory: 2Gi}
-    limits: {cpu: "2", memory: 2Gi}
   network:
     clients:
       - podSelector:

@@ -14,7 +14,6 @@ metadata:
   name: enriched
 spec:
   replicas: 3
-  jobs: {quorumRefresh: Automatic}
   version: "5.7.0" # The Hazelcast version in the image.
   image:
     repository: registry.example.com/hazelcast-with-jars
@@ -25,9 +24,6 @@ spec:
     - name: WAREHOUSE_PASSWORD
       valueFrom:
         secretKeyRef: {name: warehouse, key: password}
-  resources:
-    requests: {cpu: 500m, memory: 2Gi}
-    limits: {cpu: "2", memory: 2Gi}
   network:
     clients:
       - podSelector:

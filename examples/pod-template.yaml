@@ -5,7 +5,6 @@ metadata:
   name: connected
 spec:
   replicas: 3
-  jobs: {quorumRefresh: Automatic}
   serviceAccount:
     annotations:
       eks.amazonaws.com/role-arn: arn:aws:iam::111122223333:role/connected
@@ -29,9 +28,6 @@ spec:
           secret: {secretName: kafka-truststore}
       hostAliases: [{ip: 192.0.2.10, hostnames: [mainframe]}]
       terminationGracePeriodSeconds: 1260
-  resources:
-    requests: {cpu: 500m, memory: 2Gi}
-    limits: {cpu: "2", memory: 2Gi}
   network:
     clients:
       - podSelector:

@@ -1,4 +1,4 @@
-# Five members across three zones, each on its own node, with nightly backups to a bucket. Jobs and maps survive the
+# Five members across three zones, each on its own node, with hourly backups to a bucket. Jobs and maps survive the
 # loss of any two members or of one zone. Protected jobs continue on the larger side when the network splits in two.
 # After its first backup, it passes `kubectl jet check payments`. See docs/guide/production-checklist.md.
 #
@@ -22,7 +22,6 @@ spec:
         default: {backup-count: 2}
   jobs:
     allowJetJobs: true # Any user who can write a JetJob in this namespace can run code in the members.
-    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
   resources:
     # Equal requests and limits give the pods the Guaranteed QoS class.
     requests: {cpu: "4", memory: 16Gi}
@@ -34,7 +33,6 @@ spec:
       storage: {size: 50Gi}
       keep: 2
   backup:
-    schedule: "0 2 * * *"
     keep: 7
     to:
       s3: {bucket: backups, region: eu-central-1, credentialsSecretRef: {name: backup-keys}}
@@ -58,10 +56,6 @@ metadata:
   name: settlement
 spec:
   cluster: payments
-  deletionPolicy: Retain # If the JetJob is deleted by mistake, applying it again continues the job with its state.
   jar:
     image: registry.example.com/team/settlement:1
     path: /jobs/job.jar
-  config:
-    processingGuarantee: ExactlyOnce
-    splitBrainProtection: true

@@ -12,10 +12,8 @@ spec:
         default: {backup-count: 2} # backupCount does not apply to maps.
   jobs:
     duringDisruption: Suspend # Jobs take a final snapshot before a member leaves, so they repeat no work.
-    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
     resume: Automatic
   splitBrain:
-    minority: SuspendJobs # Suspends unprotected jobs on the smaller side of a split.
     settleSeconds: 60
   resources:
     requests: {cpu: "1", memory: 4Gi}

@@ -21,8 +21,6 @@ spec:
     hazelcast:
       map:
         default: {backup-count: 2}
-  jobs:
-    quorumRefresh: Automatic
   losslessRestart:
     archive:
       storage: {size: 50Gi}

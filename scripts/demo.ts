@@ -178,12 +178,8 @@ async function runWithReplicas(replicas: number): Promise<void> {
 async function apply(fields: { readonly replicas: number; readonly suspend: boolean }): Promise<void> {
   const spec = withLowCpuSettings({
     ...fields,
-    version: target.version,
-    // Without quorumRefresh, a job that has run on five members would need all three after the scale-down.
-    jobs: { allowJetJobs: true, quorumRefresh: "Automatic" },
-    losslessRestart: { mode: "Archive", archive: { storage: { size: "1Gi" } } },
+    jobs: { allowJetJobs: true },
     network: { clients: [{ podSelector: { matchLabels: clientLabels } }] },
-    resources: { requests: { cpu: "50m", memory: "384Mi" }, limits: { memory: "640Mi" } },
   });
   const cluster = { apiVersion: "jet-operator.io/v1beta1", kind: "JetCluster", metadata: { name, namespace }, spec };
   await clusterHost.kubectl(["apply", "-f", "-"], { input: JSON.stringify(cluster) });

@@ -7,7 +7,6 @@ spec:
   replicas: 3
   jobs:
     allowJetJobs: true # Anyone who can write a JetJob in this namespace can run code in the members.
-    quorumRefresh: Automatic # Lowers the quorum of protected jobs when the cluster scales down.
     duringDisruption: Suspend # Lets the job commit its Kafka transactions before a member is removed.
   resources:
     requests: {cpu: 250m, memory: 1Gi}

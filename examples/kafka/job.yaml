@@ -19,6 +19,4 @@ spec:
       #   valueFrom:
       #     secretKeyRef: {name: kafka-login, key: sasl.jaas.config}
   config:
-    processingGuarantee: ExactlyOnce
-    splitBrainProtection: true
     snapshotIntervalSeconds: 5 # Results are committed with each snapshot, so this is also their delay.

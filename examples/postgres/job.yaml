@@ -5,7 +5,6 @@ metadata:
   name: balances
 spec:
   cluster: accounts
-  deletionPolicy: Retain # A JetJob that is deleted and applied again continues with its state.
   jar:
     image: registry.example.com/team/balances:1 # Use a new tag for each build.
     path: /jobs/balances.jar
@@ -21,6 +20,4 @@ spec:
         valueFrom:
           secretKeyRef: {name: postgres-login, key: password}
   config:
-    processingGuarantee: ExactlyOnce
-    splitBrainProtection: true
     snapshotIntervalSeconds: 5 # Results are committed with each snapshot, so this is also their delay.

@@ -8,7 +8,8 @@ const settings = { keys, rate: 100, snapshotMillis: 1_000 };
 
 /** One job of each kind that a stop and start handles differently. Each job writes to a map with its own name. */
 export const demoJobs = {
-  count: { ...settings, name: "count", map: "count" },
+  /** The JetJob. Its program calls `newJob(pipeline)`, so all its settings are the operator's defaults. */
+  count: { ...settings, name: "count", map: "count", plain: true },
   fixed: { ...settings, name: "fixed", map: "fixed", autoScaling: false },
   guarded: { ...settings, name: "guarded", map: "guarded", protected: true },
   /** The demo suspends this job as a user would. */

@@ -49,6 +49,8 @@ export function withMatrixRows(spec: JetClusterSpecInput): JetClusterSpecInput {
       clients: [...(spec.network?.clients ?? []), { ipBlock: { cidr: `${addresses.host}/32` } }],
     },
     classPath: [...(spec.classPath ?? []), { name: membersJar, configMap: { name: membersJar } }],
+    // The clients' jobs have no guarantee, and their cells expect that state to be lost.
+    losslessRestart: { ...spec.losslessRestart, mayLose: [...(spec.losslessRestart?.mayLose ?? []), "job/*"] },
     jobs: { ...spec.jobs, allowJetJobs: true },
     config: { ...spec.config, hazelcast: { ...spec.config?.hazelcast, ...structures } },
   };

@@ -10,7 +10,7 @@ import { programJar } from "./cluster-spec.ts";
 import type { JavaClient, Row } from "./java-client.ts";
 import { clientJarWithOwnClasses, ownClassImage } from "./own-class-jars.ts";
 
-/** A client submits with the engine's default settings. A streaming JetJob is exactly-once. */
+/** A client submits with the engine's default settings. A JetJob has the operator's defaults. */
 export const submissions = ["client", "jetjob"] as const;
 export type Submission = (typeof submissions)[number];
 
@@ -73,7 +73,7 @@ export async function ensureStarted(job: MatrixJob, { cluster, client, version }
   await until(`the job ${job.name} to run`, isRunning, { timeoutMillis: deployMillis, everyMillis: 1_000 });
 }
 
-export function jetJobSpec({ name, rows, isBatch, hasOwnClasses, select }: MatrixJob, version: EngineVersion): JobSpec {
+export function jetJobSpec({ name, rows, hasOwnClasses, select }: MatrixJob, version: EngineVersion): JobSpec {
   if (select !== undefined) {
     // The generator begins at 0 after each restart, so a window that kept its state would drop the input as late.
     const config = select.includes("TUMBLE") ? ({ processingGuarantee: "None" } as const) : {};
@@ -81,6 +81,5 @@ export function jetJobSpec({ name, rows, isBatch, hasOwnClasses, select }: Matri
   }
   return {
     jar: { ...(hasOwnClasses ? ownClassImage : { configMap: programJar(version) }), arguments: [name, rows] },
-    ...(!isBatch && { config: { processingGuarantee: "ExactlyOnce" } }),
   };
 }

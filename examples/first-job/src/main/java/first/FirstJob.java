@@ -38,6 +38,7 @@ public final class FirstJob {
         // Publish the count in a map, where clients can read it.
         count.map(number -> entry("events", number)).writeTo(Sinks.map("counts"));
 
+        // A JetJob is exactly-once without any of this. hz-cli and a local run have the engine's defaults, which keep no state.
         JobConfig config = new JobConfig()
                 .setName("first-job")
                 .setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE)
