@@ -33,7 +33,6 @@ spec:
       storage: {size: 50Gi}
       keep: 2
   backup:
-    keep: 7
     to:
       s3: {bucket: backups, region: eu-central-1, credentialsSecretRef: {name: backup-keys}}
   scheduling:

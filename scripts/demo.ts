@@ -152,7 +152,7 @@ function printNextSteps(): void {
     `kubectl explain jetcluster.spec`,
     `kubectl scale jetcluster ${name} -n ${namespace} --replicas=4`,
     `kubectl scale jetcluster ${name} -n ${namespace} --replicas=3`,
-    `kubectl logs -n jet-operator deployment/jet-operator`,
+    `kubectl logs -n jet-operator --selector app.kubernetes.io/name=jet-operator --tail=-1`,
   ]) {
     console.log(`  npm run cluster -- ${command}`);
   }

@@ -34,7 +34,7 @@ export function failures(cells: readonly Cell[]): string[] {
   return cells.filter(({ verdict }) => verdict === "Failed").map(({ row, detail }) => `${row}: ${detail}`);
 }
 
-/** Runs an operation, and returns what `status.notKept` named while all the original members were still there. */
+/** Runs an operation, and returns the losses that the status named while all the original members were still there. */
 export async function lossesNamedBefore(
   cluster: TestedCluster,
   operation: () => Promise<unknown>,
@@ -46,7 +46,9 @@ export async function lossesNamedBefore(
     const { status } = await cluster.read();
     const staying = (await cluster.pods()).filter(({ metadata }) => !metadata.deletionTimestamp);
     if (!original.every((uid) => staying.some(({ metadata }) => metadata.uid === uid))) isWatching = false;
-    else for (const { kind, name } of status?.notKept ?? []) named.add(`${kind}/${name}`);
+    if (!isWatching) return;
+    for (const { kind, name } of status?.notKept ?? []) named.add(`${kind}/${name}`);
+    for (const { name, losesStateOnRestart } of status?.jobs ?? []) if (losesStateOnRestart) named.add(`job/${name}`);
   };
   const watch = async () => {
     // The operation may delete the JetCluster.

@@ -1,5 +1,6 @@
 /** Groups the job rows into jobs, and submits them in both ways that users do. */
 
+import { findingKinds } from "../../src/api/jetjob/findings.ts";
 import { groupBy } from "../../src/lib/group-by.ts";
 import { until } from "../cluster/run.ts";
 import { type JobSpec, testedJob } from "../e2e/support/jobs/jet-jobs.ts";
@@ -73,13 +74,17 @@ export async function ensureStarted(job: MatrixJob, { cluster, client, version }
   await until(`the job ${job.name} to run`, isRunning, { timeoutMillis: deployMillis, everyMillis: 1_000 });
 }
 
+/** The rows cover every stage of the engine, including those that hold back a revision. */
+const acceptFindings = [...findingKinds];
+
 export function jetJobSpec({ name, rows, hasOwnClasses, select }: MatrixJob, version: EngineVersion): JobSpec {
   if (select !== undefined) {
     // The generator begins at 0 after each restart, so a window that kept its state would drop the input as late.
     const config = select.includes("TUMBLE") ? ({ processingGuarantee: "None" } as const) : {};
-    return { sql: { statement: `SINK INTO "${name}" ${select}` }, config };
+    return { sql: { statement: `SINK INTO "${name}" ${select}` }, config, acceptFindings };
   }
   return {
     jar: { ...(hasOwnClasses ? ownClassImage : { configMap: programJar(version) }), arguments: [name, rows] },
+    acceptFindings,
   };
 }

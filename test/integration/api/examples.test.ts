@@ -4,7 +4,7 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
 import { group } from "../../../src/api/common/api-group-and-kind-names.ts";
 import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { annotation, jetClusterKind } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { jetJobKind } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { spec as jetJobSpec } from "../../../src/api/jetjob/spec.ts";
 import { codeBlocks, exampleManifests, read, repositoryRoot, userPages } from "../../unit/docs/pages.ts";
@@ -36,12 +36,12 @@ function resourcesIn({ spec }: Manifest): unknown[] {
 
 describe("the example", () => {
   test.each(exampleManifests())(
-    "%s is accepted by the API server unchanged and sets CPU and memory limits",
+    "%s is accepted by the API server unchanged and limits CPU and memory, unless it leaves that to the operator",
     async (file) => {
       const output = await api.server.kubectl(["apply", "--validate=strict", "-f", join(repositoryRoot, file)]);
       const objects = parseManifests(read(file));
       expect(output.trim().split("\n")).toEqual(objects.map(() => expect.stringMatching(/ created$/)));
-      for (const object of objects.filter((each) => each.kind === jetClusterKind.kind || each.spec?.["template"])) {
+      for (const object of objects.filter(({ spec }) => spec?.["resources"] || spec?.["template"])) {
         for (const resources of resourcesIn(object)) {
           expect(resources).toMatchObject({ limits: { cpu: expect.any(String), memory: expect.any(String) } });
         }

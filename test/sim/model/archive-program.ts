@@ -125,7 +125,8 @@ export class ArchiveProgram {
     } catch (error) {
       if (error instanceof Killed || !this.alive) return undefined;
       this.alive = false;
-      if (error instanceof VolumeError) return { exitCode: 1, message: `/archive: ${error.message}` };
+      const code = this.task.kind === "check" ? "CopyUnreadable: " : "";
+      if (error instanceof VolumeError) return { exitCode: 1, message: `${code}/archive: ${error.message}` };
       const isUnchanged = this.task.kind === "restore-one" && this.task.part === "map" && !this.#wasAskedToBegin;
       if (error instanceof ProgramAborted)
         return { exitCode: isUnchanged ? unchangedExitCode : 1, message: error.message };
