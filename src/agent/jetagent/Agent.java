@@ -5,6 +5,7 @@ import com.hazelcast.core.HazelcastInstance;
 import java.lang.instrument.Instrumentation;
 import java.security.Security;
 import java.util.Set;
+import jetagent.engine.BackupQueueDelay;
 import jetagent.engine.MemberInternals;
 import jetagent.journals.JournalOverflows;
 import jetagent.leaving.SigtermHandler;
@@ -48,6 +49,7 @@ public final class Agent {
             System.out.println("Jobs will pause while this member leaves, because of " + unsupported);
         }
         ResetTolerance.install();
+        BackupQueueDelay.install();
         PassiveWaitPatch.install(instrumentation);
         ExpiredTransactionsPatch.install(instrumentation);
         // The agent runs before the member exists, and Hazelcast has no event for a new member.
@@ -66,6 +68,7 @@ public final class Agent {
             HazelcastInstance proxy = awaitMember();
             Termination.register(proxy);
             HazelcastInstance member = MemberInternals.withoutProxy(proxy);
+            BackupQueueDelay.register(member);
             ResetTolerance.register(member);
             AgentMetrics.register(member);
             SplitWatcher.register(member);

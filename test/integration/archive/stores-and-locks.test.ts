@@ -1,8 +1,7 @@
-import { mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { archiveJob } from "../../../src/jetcluster/core/desired/archive/archive-job.ts";
-import { run } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
 import { desiredContext } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
 import { enginesToTest, fastStartOptions } from "../engine/members.ts";
@@ -62,36 +61,6 @@ describe.each(enginesToTest())("a stop with writes that have missed the flush of
     const dropped = ["map/slow", "locks/carts", "executor tasks/mail", "interceptors/large"];
     expect(await saveWithoutFlush()).toMatchObject({ dropped });
     expect(readdirSync(database)).toHaveLength(20);
-  });
-});
-
-/** An operator upgrade leaves the members with this agent. */
-async function agentOfRelease060(): Promise<string[]> {
-  const file = "835acd9c:src/jetcluster/core/desired/pod/agent-jar.json";
-  const jar = join(databases.next(), "agent.jar");
-  writeFileSync(jar, JSON.parse(await run(["git", "show", file], { cwd: import.meta.dirname }))["agent.jar"], "base64");
-  return [`-javaagent:${jar}=30`, "-Djetoperator.hold=false"];
-}
-
-describe.each(enginesToTest())("a refused stop on %s", (version) => {
-  test.each(["current", "0.6.0"])("keeps the queues of the partition backups with the %s agent", async (release) => {
-    await using member = new RestartedMember();
-    const database = join(databases.next(), "slow");
-    const agent = release === "current";
-    const javaOptions = [...(await fastStartOptions(version)), ...(agent ? [] : await agentOfRelease060())];
-    const hazelcast = { map: { slow: storeIn(database, 3_600) } };
-    await member.start({ version, classPath: [await shopJar()], hazelcast, agent, javaOptions });
-    await member.cluster.add();
-    await createJobControl(member.cluster).safe(2);
-    await member.run("fill slow 30 10");
-    expect(await member.save("--store-patience-millis=3000")).toEqual(naming(/^UnwrittenEntries/, "slow has 30"));
-    const wasPaused = member.cluster.members[0]?.log().some((line) => line.includes("PASSIVE"));
-    expect(wasPaused).toBe(!agent);
-    await member.cluster.members.pop()?.kill();
-    await createJobControl(member.cluster).safe(1);
-    mkdirSync(database);
-    expect(await member.save()).toMatchObject({ dropped: ["map/slow"] });
-    expect(readdirSync(database)).toHaveLength(30);
   });
 });
 

@@ -161,6 +161,17 @@ class EngineCompatibilityTest {
     }
 
     @ParameterizedTest
+    @MethodSource("engines")
+    void theDelayOfBackupQueuesCanBeSet(Engine engine) throws Exception {
+        Class<?> type = engine.load("com.hazelcast.map.impl.MapContainer");
+        Class<?> implementation = type.isInterface() ? engine.load(type.getName() + "Impl") : type;
+        assertDoesNotThrow(() -> implementation.getDeclaredField("mapStoreContext"));
+        Class<?> manager = engine.load("com.hazelcast.map.impl.mapstore.writebehind.WriteBehindManager");
+        Class<?> worker = manager.getDeclaredField("storeWorker").getType();
+        assertEquals(long.class, worker.getDeclaredField("backupDelayMillis").getType());
+    }
+
+    @ParameterizedTest
     @CsvSource({
         "core.EventTimeMapper, newWmPolicyFn wmPolicies watermarkThrottlingFrame markIdleAt idleTimeoutNanos",
         "impl.connector.AbstractUpdateMapP, map partitionBuffers currentPartitionId pendingItemCount",
