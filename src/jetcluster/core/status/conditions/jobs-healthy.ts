@@ -185,7 +185,8 @@ function statusProblem(job: JobFacts, context: ClusterContext): JobProblem | und
 function unmanagedRemedy({ id, name }: JobFacts, context: ClusterContext): string {
   if (!context.jetJobs?.known || knownJetJobs(context).some((jetJob) => jetJob.name === name)) return "";
   return isRetainedJob(context, id)
-    ? `. Its JetJob was deleted. Apply that again, or discard the job with kubectl jet retained delete; see kubectl jet retained list -n ${context.cluster.metadata.namespace}`
+    ? ". Its JetJob was deleted. Apply that again, or discard the job with kubectl jet retained delete; " +
+        `see kubectl jet retained list -n ${context.cluster.metadata.namespace}`
     : ". No JetJob resumes it, so resume or cancel it with the engine's own tools";
 }
 
