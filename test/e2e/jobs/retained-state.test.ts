@@ -111,7 +111,7 @@ test("goes back to the named snapshot, and deletes it", async () => {
 
 test("leaves a stopped cluster at once, and its job stays suspended after the start", async () => {
   await cluster.apply({ ...clusterSpec, suspend: true });
-  await job.waitForReason("ClusterStopped");
+  await job.waitFor("the stop", ({ status }) => status?.blockedBy?.[0]?.check === "ClusterStopped");
   await prune();
   await gone();
   await cluster.apply(clusterSpec);
