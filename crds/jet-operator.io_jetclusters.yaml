@@ -587,17 +587,17 @@ spec:
                         maxLength: 1024
                 backup:
                   type: object
-                  description: "Backups of the running cluster, written to the archive volume. Requires `losslessRestart.mode: Archive`. A backup is as large as an archive, and fails if it would use the space that the next stop needs. If members join or leave during a backup, it is retried up to five times. A stop cancels a running backup. If unset, state is only saved when the cluster stops."
+                  description: "Backups of the running cluster, written to the archive volume. Requires `losslessRestart.mode: Archive`. A backup is as large as an archive, and fails if it would use the space that the next stop needs. If members join or leave during a backup, it is retried up to five times. A stop cancels a running backup. If unset, the defaults of these fields apply."
                   properties:
                     schedule:
                       type: string
-                      description: When to take backups, in CronJob syntax, such as `0 */6 * * *` or `@daily`. If unset, backups are only taken on request.
+                      description: When to take backups, in CronJob syntax, such as `0 */6 * * *` or `@daily`. With `Never`, they are only taken on request. If unset, they are taken hourly, at a minute that depends on the cluster's namespace and name.
                       minLength: 1
                       maxLength: 256
                       x-kubernetes-validations:
-                        - rule: "self.matches(r'^(@(yearly|annually|monthly|weekly|daily|midnight|hourly|every [1-9][0-9]{0,3}(m|h([0-9]{1,2}m)?))|(?i: *([*?]|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?(,([*?]|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?)* +([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?)* +([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?)* +([*?]|(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)(-(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))?)(/[1-9][0-9]?)?(,([*?]|(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)(-(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))?)(/[1-9][0-9]?)?)* +([*?]|([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT)(-([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT))?)(/[1-9][0-9]?)?(,([*?]|([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT)(-([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT))?)(/[1-9][0-9]?)?)* *))$')"
-                          message: must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI, or a macro such as @daily or @every 6h
-                          messageExpression: "'must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI, or a macro such as @daily or @every 6h; it is \"' + self + '\"'"
+                        - rule: "self.matches(r'^(Never|@(yearly|annually|monthly|weekly|daily|midnight|hourly|every [1-9][0-9]{0,3}(m|h([0-9]{1,2}m)?))|(?i: *([*?]|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?(,([*?]|[0-5]?[0-9](-[0-5]?[0-9])?)(/[1-9][0-9]?)?)* +([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?(,([*?]|([01]?[0-9]|2[0-3])(-([01]?[0-9]|2[0-3]))?)(/[1-9][0-9]?)?)* +([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?(,([*?]|(0?[1-9]|[12][0-9]|3[01])(-(0?[1-9]|[12][0-9]|3[01]))?)(/[1-9][0-9]?)?)* +([*?]|(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)(-(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))?)(/[1-9][0-9]?)?(,([*?]|(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC)(-(0?[1-9]|1[0-2]|JAN|FEB|MAR|APR|MAY|JUN|JUL|AUG|SEP|OCT|NOV|DEC))?)(/[1-9][0-9]?)?)* +([*?]|([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT)(-([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT))?)(/[1-9][0-9]?)?(,([*?]|([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT)(-([0-7]|SUN|MON|TUE|WED|THU|FRI|SAT))?)(/[1-9][0-9]?)?)* *))$')"
+                          message: must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI, or a macro such as @daily or @every 6h, or Never
+                          messageExpression: "'must be minute, hour, day of month, month and day of week, such as 0 2 * * 6 for Saturdays at 2:00, or 30 22 * * MON-FRI, or a macro such as @daily or @every 6h, or Never; it is \"' + self + '\"'"
                     timeZone:
                       type: string
                       description: The time zone of the schedule, as an IANA name such as `Europe/Berlin`.
@@ -3985,6 +3985,10 @@ spec:
                   type: object
                   description: The values in effect for settings whose defaults the operator chooses.
                   properties:
+                    backupSchedule:
+                      type: string
+                      description: When backups are taken, or `Never`. Absent unless the mode is `Archive`.
+                      maxLength: 1024
                     resources:
                       type: object
                       description: Compute resources in the members' pod template. A LimitRange may add to them.

@@ -1,4 +1,5 @@
 import type { JetCluster, JetClusterStatus } from "../api/jetcluster/jet-cluster.ts";
+import { usesArchive } from "../api/jetcluster/spec/lossless-restart.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { formatCount, formatShortSize } from "../lib/format-numbers.ts";
 import { printableName, printableText } from "../terminal/escape-control-characters.ts";
@@ -76,7 +77,7 @@ function summaryRows(cluster: JetCluster, now: number): [string, string][] {
           `verified ${formatAge(archive.verifiedAt, now)} ago, ` +
           `${formatShortSize(archive.bytes)} of data, ${formatCount(archive.jobs, "job")}`,
     ],
-    ["Backups", spec.backup && backupText(cluster, now)],
+    ["Backups", usesArchive({ cluster }) ? backupText(cluster, now) : undefined],
     ["Migration", status.migration && migrationText(status.migration)],
     ["Not copied", status.migration?.notCopied.join(", ") || undefined],
     ["Last restore", status.lastRestore && restoreText(status.lastRestore, now)],

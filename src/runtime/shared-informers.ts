@@ -59,3 +59,10 @@ export const dropPodSpec: DropFields = (pod) => {
   const whole = pod as { spec?: { nodeName?: string | undefined } };
   whole.spec = { nodeName: whole.spec?.nodeName };
 };
+
+/** Drops the pod template of the Jobs that a CronJob owns, because every cluster keeps such a Job and nothing reads its template. */
+export const dropScheduledJobSpec: DropFields = (job) => {
+  if (!job.metadata.ownerReferences?.some(({ kind }) => kind === "CronJob")) return;
+  const whole = job as { spec?: { suspend?: boolean | undefined } };
+  whole.spec = { suspend: whole.spec?.suspend };
+};

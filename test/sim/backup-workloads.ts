@@ -1,6 +1,7 @@
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
+import { action } from "./bucket-user-actions.ts";
 import { allJobsRun, deletePods, edit, isStateLost, isSteady, isStopped, submit, suspendJob } from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
@@ -22,12 +23,32 @@ const jobs = [
 const acceptRestore = archiveActions.goBackFromNothing({ when: isStateLost, pause: [1_000, 60_000] });
 const start = edit({ suspend: false }, { when: isStopped });
 
+const anHourPassesEachMinute = action(
+  "lets the default schedule run",
+  () => true,
+  ({ cronJobController }) => {
+    cronJobController.followsDefaultSchedule = true;
+  },
+);
+
 /** Workloads in which a running cluster is backed up every minute. */
 export const backupWorkloads: readonly Workload[] = [
   {
     name: "backup: total loss at any time, and the user restores",
     spec: backupSpec(3),
     acts: [...jobs, crashAll({ when: backedUp, pause: [0, 90_000] }), acceptRestore],
+  },
+  {
+    name: "backup: default backups, a stop during one, and a total loss",
+    spec: { replicas: 3, losslessRestart: { mode: "Archive" } },
+    acts: [
+      anHourPassesEachMinute,
+      ...jobs,
+      edit({ suspend: true }, { when: copying, pause: [0, 2_000] }),
+      start,
+      crashAll({ when: backedUp, pause: [0, 90_000] }),
+      acceptRestore,
+    ],
   },
   {
     name: "backup: total loss during a backup, and the user restores",

@@ -53,7 +53,7 @@ that it owns. The rules for the two kinds themselves are generated into _kind-ru
 - apiGroups: [batch]
   resources: [jobs]
   verbs: [get, list, watch, create, delete]
-# A CronJob takes scheduled backups. The operator deletes it when spec.backup is removed.
+# A CronJob takes scheduled backups. The operator deletes it when the mode is no longer Archive.
 - apiGroups: [batch]
   resources: [cronjobs]
   verbs: [get, list, watch, create, patch, delete]

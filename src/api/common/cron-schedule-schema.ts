@@ -37,10 +37,13 @@ export const schedule = scheduleMatching(
 
 const macros = "@(yearly|annually|monthly|weekly|daily|midnight|hourly|every [1-9][0-9]{0,3}(m|h([0-9]{1,2}m)?))";
 
+/** The value that turns scheduled backups off. */
+export const noSchedule = "Never";
+
 /** A schedule for a CronJob, in the spellings that Kubernetes accepts. */
 export const cronJobSchedule = scheduleMatching(
-  `(${macros}|(?i: *${cronValuePatterns.map((unit) => cronField("[*?]", unit)).join(" +")} *))`,
-  `${cronFormatMessage}, or a macro such as @daily or @every 6h`,
+  `(${noSchedule}|${macros}|(?i: *${cronValuePatterns.map((unit) => cronField("[*?]", unit)).join(" +")} *))`,
+  `${cronFormatMessage}, or a macro such as @daily or @every 6h, or ${noSchedule}`,
 );
 
 export const timeZone = text(64, "^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9_+-]+){0,2}$")

@@ -21,3 +21,6 @@ export const beginPortVariable = "JET_RESTORE_BEGIN_PORT";
 export function deadlineRequestPath(nonce: string): string {
   return `/deadline/${nonce}`;
 }
+
+/** Marks the backups of the default schedule. The plugin omits this flag from a backup that the user requests. */
+export const defaultBackupFlag = "--default";

@@ -6,6 +6,9 @@ const quantities = (description: string) =>
 
 export const inEffectStatus = z
   .object({
+    backupSchedule: name()
+      .describe("When backups are taken, or `Never`. Absent unless the mode is `Archive`.")
+      .exactOptional(),
     resources: z
       .object({
         requests: quantities("Resources reserved for each member."),

@@ -36,7 +36,7 @@ spec:
       ["NetworkPolicy for the members", names.networkPolicy],
       ["NetworkPolicy for the archive pods (Archive mode)", names.archivePolicy],
       ["Job that saves or restores an archive (Archive mode, while it runs)", names.archiveJob],
-      ["CronJob for scheduled backups (with `backup`)", names.backupCronJob],
+      ["CronJob for scheduled backups (in the mode `Archive`)", names.backupCronJob],
       ["Job with which `kubectl jet` restores one map or job", names.partialRestoreJob],
       ["PVC for archives and backups (Archive mode)", names.archiveClaim],
       ["PVC for each member (HotRestart mode)", `${names.dataClaimTemplate}-<name>-<ordinal>`],

@@ -67,6 +67,8 @@ export interface ArchivingTask extends Common {
   readonly doubtful?: boolean;
   /** See interim-backups.ts. */
   readonly interim?: boolean;
+  /** See default-backups.ts. */
+  readonly default?: boolean;
   readonly exclude: readonly string[];
   /** The jobs that the operator keeps suspended after a restore, although their users had them running. */
   readonly held?: readonly JobId[];
@@ -267,6 +269,7 @@ const jobCommands: CommandTable<Task> = {
         "members-of": serviceFlag.exactOptional(),
         "cluster-id": textFlag.exactOptional(),
         interim: booleanFlag,
+        default: booleanFlag,
       },
       toTask(values) {
         requireMembers("backup", values);

@@ -9,6 +9,7 @@ import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { BackupTask } from "./arguments.ts";
 import { acquireLock } from "./backup-lock.ts";
 import { type ArchiveJobResult, shortList, truncateToBytes } from "./build-job-result.ts";
+import { freeingRoomOnFailure, makeRoomForBackup, retainRequestedBackups } from "./default-backups.ts";
 import { retainOrdinaryBackups } from "./interim-backups.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
 import { makeRoomForPins } from "./make-room-for-pins.ts";
@@ -36,28 +37,41 @@ export async function runBackupTask(
   options: TaskContext,
   copyCluster = copyRunningCluster,
 ): Promise<ArchiveJobResult> {
-  const { directory: volume, owner, bytesPerSecond, clusterId, snapshots } = task;
-  const journalMillis = (since: number) => timeForJournals(task, since);
-  const directory = await openBackups(volume, owner);
+  const directory = await openBackups(task.directory, task.owner);
   const foreign = await findForeignGenerations(task);
   await using _lock = await acquireLock(directory, options.signal);
   const backupTask = await countDoubtfulApart(await retainOrdinaryBackups({ ...task, directory, retained: foreign }));
-  const older = await prepareVolume(backupTask);
+  const counted = await retainRequestedBackups(backupTask);
+  const write = () => writeBackup(counted, task.directory, options, copyCluster);
+  const saved = await freeingRoomOnFailure(backupTask, task.directory, write);
+  await removeExpiredBackups(backupTask, Date.now());
+  return saved;
+}
+
+async function writeBackup(
+  task: BackupTask,
+  volume: string,
+  options: TaskContext,
+  copyCluster: typeof copyRunningCluster,
+): Promise<ArchiveJobResult> {
+  const { bytesPerSecond, clusterId, snapshots } = task;
+  const journalMillis = (since: number) => timeForJournals(task, since);
+  const older = await prepareVolume(task);
   await using files = startWorkerThread();
   options.health.ready();
   let dropped: string[] = [];
-  const saved = await copyAndVerify(backupTask, options, {
+  const saved = await copyAndVerify(task, options, {
     ...{ files, older },
     async copy(request, generation) {
       const copied = await copyCluster({ ...request, bytesPerSecond, clusterId, snapshots, journalMillis }, generation);
       const manifest = await dropOversizedJournals(copied, generation.directory, task.keep);
-      await makeRoomForPins(backupTask, volume, totalStoredBytes(manifest));
+      await makeRoomForBackup(task, volume, totalStoredBytes(manifest));
+      await makeRoomForPins(task, volume, totalStoredBytes(manifest));
       await requireSpaceForStop(volume, totalStoredBytes(manifest));
       dropped = listDropped(manifest);
       return manifest;
     },
   });
-  await removeExpiredBackups(backupTask, Date.now());
   return dropped.length > 0 ? { ...saved, dropped } : saved;
 }
 

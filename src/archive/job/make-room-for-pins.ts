@@ -48,7 +48,7 @@ export async function prepareVolumeDespitePins(task: ArchivingTask): Promise<num
 }
 
 /** Removes nothing if all candidates together would not make enough room. */
-async function removeUntilStopFits(
+export async function removeUntilStopFits(
   candidates: readonly VerifiedCopy[],
   volume: string,
   backupBytes: number,

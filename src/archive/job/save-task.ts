@@ -10,7 +10,7 @@ import { drainQueues, flushSlowMaps, requireAllWritten, type Unwritten } from ".
 import { interceptorsKind } from "../save/list-unfinished-work.ts";
 import type { RecordedJob } from "../save/read-jobs-and-verify-copies.ts";
 import { findForeignGenerations } from "../volume/foreign-generations.ts";
-import { type Generation, markDoubtful, markInterim } from "../volume/generation-directories.ts";
+import { type Generation, markDefault, markDoubtful, markInterim } from "../volume/generation-directories.ts";
 import { writeVerifiedGeneration } from "../volume/verified-generations.ts";
 import { claimVolume } from "../volume/volume-ownership.ts";
 import type { FileProcessor } from "../worker/file-processor-interface.ts";
@@ -18,6 +18,7 @@ import { startWorkerThread } from "../worker/worker-thread.ts";
 import type { ArchivingTask, SaveTask } from "./arguments.ts";
 import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList } from "./build-job-result.ts";
 import { streamCounts } from "./concurrency-limits.ts";
+import { freeingRoomOnFailure, makeRoomForSave } from "./default-backups.ts";
 import type { JobHealthServer } from "./health-server.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
 import { prepareVolumeDespitePins } from "./make-room-for-pins.ts";
@@ -40,6 +41,11 @@ export async function runSaveTask(given: SaveTask, options: TaskContext): Promis
   await claimVolume(given.directory, given.owner);
   const { retained } = await retainGoodArchives({ ...given, retained: await findForeignGenerations(given) });
   const task = { ...given, retained: given.lastGood === undefined ? retained : [...retained, given.lastGood] };
+  await makeRoomForSave(task, task.directory);
+  return await freeingRoomOnFailure(task, task.directory, () => saveCluster(task, options));
+}
+
+async function saveCluster(task: SaveTask, options: TaskContext): Promise<ArchiveJobResult> {
   const older = await prepareVolumeDespitePins(task);
   await using files = startWorkerThread();
   const { hasDeadline, journalMillis } = watchDeadline(task, options);
@@ -87,6 +93,7 @@ export async function copyAndVerify(
     async copy(generation) {
       if (task.doubtful) await markDoubtful(generation);
       if (task.interim) await markInterim(generation);
+      if (task.default) await markDefault(generation);
       const manifest = withJobsOnHoldRunning(await copy(request, generation), task);
       meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
       return manifest;

@@ -42,6 +42,7 @@ import {
 } from "./latest/stops-and-marks.ts";
 import { takeOverPrefix } from "./latest/take-over-prefix.ts";
 import { openBucket } from "./open-bucket.ts";
+import { keptDespiteDefaults } from "./retention.ts";
 import { findCopy, type SearchResult } from "./search/find-copy.ts";
 import { withFieldNames } from "./spec-fields-in-errors.ts";
 import { removeExpiredStops, removeSuperseded, tryCleanup, upload } from "./upload.ts";
@@ -185,7 +186,11 @@ async function uploadFrom(storage: Storage, task: StorageTask & { kind: "upload"
     const backups = (await listBucketCopies(storage, signal)).filter(({ isStop }) => !isStop);
     otherWriter = findSecondWriter(backups, uploaded.manifest.cluster.uid);
     const uncounted = backups.filter(({ marks }) => marks.includes("extra")).map(({ nonce }) => nonce);
-    const removal = await removeSuperseded(storage, { ...retention, uncounted }, signal, chosen.nonce);
+    const kinds = backups
+      .filter(({ content }) => content.kind === "complete")
+      .map(({ nonce, marks }) => ({ nonce, isDefault: marks.includes("default") }));
+    const unlimited = keptDespiteDefaults(kinds, retention.keep);
+    const removal = await removeSuperseded(storage, { ...retention, uncounted, unlimited }, signal, chosen.nonce);
     removed = removal.removed.length;
     await removeExpiredStops(storage, retention, uploaded.manifest.cluster.uid, signal);
     if (removal.problem) throw removal.problem;

@@ -15,6 +15,8 @@ export interface Retention {
   readonly pinned?: readonly string[];
   /** The nonces of the backups that displace no other. They stay as long as an older one does. */
   readonly uncounted?: readonly string[];
+  /** The nonces of the backups that only their age removes. */
+  readonly unlimited?: readonly string[];
 }
 
 const dayMillis = 24 * 60 * 60 * 1_000;
@@ -35,7 +37,7 @@ export const abandonedAfterMillis = dayMillis;
  */
 export function supersededGenerations(
   all: readonly StoredGeneration[],
-  { keep, days, noted, pinned, uncounted }: Retention,
+  { keep, days, noted, pinned, uncounted, unlimited }: Retention,
   now: number,
   uploaded?: string,
 ): StoredGeneration[] {
@@ -57,6 +59,7 @@ export function supersededGenerations(
   return generations
     .slice(generations.indexOf(oldest) + 1)
     .filter(({ nonce }) => nonce !== uploaded && nonce !== noted && !pinned?.includes(nonce))
+    .filter((each) => !unlimited?.includes(each.nonce) || ageMillis(each) > (days ?? Infinity) * dayMillis)
     .filter(isRemovable);
 }
 
@@ -66,6 +69,19 @@ export function supersededGenerations(
  */
 export function keptDespiteAge(backups: readonly { readonly nonce: string }[], noted: string | undefined): number {
   return noted === undefined || backups.some(({ nonce }) => nonce === noted) ? 1 : 2;
+}
+
+/**
+ * Returns the nonces of the requested backups that default ones must not displace. A requested backup counts only its own kind.
+ * @param backups sorted newest first, beginning with the one that is being added
+ */
+export function keptDespiteDefaults(
+  backups: readonly { readonly nonce: string; readonly isDefault: boolean }[],
+  keep: number | undefined,
+): string[] {
+  if (!backups.some(({ isDefault }) => isDefault)) return [];
+  const requested = backups.filter(({ isDefault }) => !isDefault).map(({ nonce }) => nonce);
+  return backups[0]?.isDefault ? requested : requested.slice(0, keep);
 }
 
 /** Returns this JetCluster's archives of stops that are too old, and the uploads that a start has interrupted for good. */

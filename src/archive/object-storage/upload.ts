@@ -21,7 +21,7 @@ import {
   type StoredGeneration,
   writeOwner,
 } from "./bucket-generations-and-owner.ts";
-import { type MarkTexts, stopsOf, writeMarks } from "./latest/stops-and-marks.ts";
+import { defaultMark, type MarkTexts, stopsOf, writeMarks } from "./latest/stops-and-marks.ts";
 import { abandonedAfterMillis, expiredStops, type Retention, supersededGenerations } from "./retention.ts";
 import { StorageError } from "./storage-error.ts";
 import { uploadFile } from "./upload-file.ts";
@@ -60,7 +60,7 @@ export async function upload(
   const notAborted = abortProblem ?? removalProblem;
   const uploaded = { manifest, digest, ...(notAborted && { notAborted }) };
   if (await isAlreadyUploaded(folder, generation, digest, signal)) return uploaded;
-  await writeMarks(storage, generation, marks, signal);
+  await writeMarks(storage, generation, { ...marks, ...defaultMark(generation) }, signal);
   const files = archivedCollections(manifest).flatMap((each) => each.files);
   const tasks = files.map((file) => (stop: AbortSignal) => {
     const key = objectKey(folder, generation, file.path);

@@ -39,6 +39,7 @@ export type GenerationContent =
       readonly verified: boolean;
       readonly doubtful?: true;
       readonly interim?: true;
+      readonly default?: true;
     } & ReadManifest);
 
 export interface ReadManifest {
@@ -143,6 +144,16 @@ const interimMarker = (directory: string) => `${directory}.interim`;
  */
 export async function markInterim({ directory }: Generation): Promise<void> {
   await writeDurably(interimMarker(directory), "");
+}
+
+const defaultMarker = (directory: string) => `${directory}.default`;
+
+/**
+ * Records that the default schedule has made the backup.
+ * @throws ArchiveIoError
+ */
+export async function markDefault({ directory }: Generation): Promise<void> {
+  await writeDurably(defaultMarker(directory), "");
 }
 
 export const isInterim = ({ content }: FoundGeneration): boolean =>
@@ -259,7 +270,13 @@ async function readGenerationContent(generation: Generation): Promise<Generation
     const verified = (await readMarker(join(generation.directory, verifiedMarkerName))) === read.digest;
     const doubtful = (await readMarker(doubtfulMarker(generation.directory))) !== undefined;
     const interim = (await readMarker(interimMarker(generation.directory))) !== undefined;
-    return { kind: "complete", ...read, verified, ...(doubtful && { doubtful }), ...(interim && { interim }) };
+    const isDefault = (await readMarker(defaultMarker(generation.directory))) !== undefined;
+    const marks = {
+      ...(doubtful && { doubtful }),
+      ...(interim && { interim }),
+      ...(isDefault && { default: isDefault }),
+    };
+    return { kind: "complete", ...read, verified, ...marks };
   } catch (error) {
     if ((error as { code?: unknown }).code === "ENOENT") return { kind: "interrupted" };
     if (error instanceof ArchiveError) return { kind: "unreadable", error };
@@ -303,6 +320,7 @@ async function removeAll(generations: readonly Generation[]): Promise<Generation
       await rm(directory, { recursive: true, force: true });
       await rm(doubtfulMarker(directory), { force: true });
       await rm(interimMarker(directory), { force: true });
+      await rm(defaultMarker(directory), { force: true });
     } catch (error) {
       throw ioError(directory, "cannot be written", error);
     }

@@ -2,6 +2,7 @@
 
 import * as z from "zod";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import { backup } from "../../api/jetcluster/spec/backup.ts";
 import { backupTarget, storageOf } from "../../api/jetcluster/spec/object-storage.ts";
 import type { RestoreSourceKind } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
 import type { Option } from "../command-definition.ts";
@@ -53,7 +54,7 @@ export async function parseSource(
 /** Returns the cluster as the helper pods must see it. They only read the bucket, and the result is never stored. */
 export function withSourceBucket(cluster: JetCluster, { otherBucket }: BackupSource): JetCluster {
   const { spec } = cluster;
-  return otherBucket && spec.backup
-    ? { ...cluster, spec: { ...spec, backup: { ...spec.backup, to: otherBucket } } }
+  return otherBucket
+    ? { ...cluster, spec: { ...spec, backup: { ...(spec.backup ?? backup.parse({})), to: otherBucket } } }
     : cluster;
 }

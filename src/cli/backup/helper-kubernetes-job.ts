@@ -8,6 +8,7 @@ import {
   childNames,
   progressLinePrefix,
 } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
 import type { LogQuery } from "../../kube/client/pod-logs.ts";
 import { NotFoundError } from "../../kube/errors.ts";
@@ -25,12 +26,9 @@ export const podStartMillis = 300_000;
  */
 export async function readBackupCronJob(session: Session, cluster: JetCluster): Promise<V1CronJob> {
   const { namespace, name } = cluster.metadata;
-  if (!cluster.spec.backup) {
-    const command = `kubectl patch jetcluster ${name} -n ${namespace} --type=merge -p '{"spec":{"backup":{}}}'`;
-    throw new Refused(
-      `${namespacedName(cluster)} has no spec.backup. Backups need losslessRestart.mode Archive. ` +
-        `To enable them without a schedule or a restart: ${session.kubectl(command)}`,
-    );
+  if (!usesArchive({ cluster })) {
+    const { mode } = cluster.spec.losslessRestart;
+    throw new Refused(`${namespacedName(cluster)} has spec.losslessRestart.mode ${mode}, but backups need Archive.`);
   }
   const ref = { resource: resources.cronJobs, namespace, name: childNames(name).backupCronJob };
   const cronJob = await ignoreNotFound(session.client.get<V1CronJob>(ref));

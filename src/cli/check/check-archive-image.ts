@@ -95,8 +95,7 @@ async function readOperatorFlags({ client }: Session) {
   const values = (flag: string) =>
     [...args].filter((each) => each.startsWith(flag)).map((each) => each.slice(flag.length));
   const [image, ...others] = values("--archive-image=");
-  if (image === undefined || others.length > 0)
-    throw new Refused("The operator's image is not known. Set spec.backup, whose CronJob names it.");
+  if (image === undefined || others.length > 0) throw new Refused("The operator's image is not known.");
   return { image, imagePullPolicy: values("--archive-image-pull-policy=")[0] };
 }
 

@@ -1,6 +1,7 @@
 /** The items of docs/guide/production-checklist.md that the spec and the status answer. */
 
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
+import { noSchedule } from "../../api/common/cron-schedule-schema.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { ConditionType } from "../../api/reasons/cluster-conditions.ts";
@@ -65,7 +66,7 @@ export const clusterItems = {
   backups: {
     passed: "Backups are scheduled, and one has reached the bucket.",
     problems: ({ spec: { backup }, status, metadata }) => [
-      !backup?.schedule && "Set spec.backup.schedule.",
+      backup?.schedule === noSchedule && `Remove spec.backup.schedule, which is ${noSchedule}, or set another one.`,
       backup?.to
         ? !status?.backupInBucket &&
           `No backup has reached the bucket. To make one: kubectl jet backup create ${metadata.name} -n ${metadata.namespace}`

@@ -112,12 +112,8 @@ function formatIncident(
 }
 
 /** The status offers only the newest copy. A user who acknowledges the loss first may lose the older ones to retention. */
-function formatOtherCopies(
-  { terminal, commands }: Output,
-  { metadata, spec }: JetCluster,
-  { cause }: Incident,
-): string {
-  if (!spec.backup || !cause.command?.endsWith("/restore-archive")) return "";
+function formatOtherCopies({ terminal, commands }: Output, { metadata }: JetCluster, { cause }: Incident): string {
+  if (!cause.command?.endsWith("/restore-archive")) return "";
   const list = commands.plugin(`backup list ${metadata.name} -n ${metadata.namespace}`);
   const restore = commands.plugin(`backup restore ${metadata.name} ID -n ${metadata.namespace}`);
   return paragraph(terminal, "Copies", `to restore another copy instead, find its ID with ${list}, and run ${restore}`);

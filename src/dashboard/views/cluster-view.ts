@@ -1,5 +1,7 @@
+import { backupSchedule } from "../../api/jetcluster/backup-schedule.ts";
 import type { JetCluster, JetClusterStatus, MemberStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { memberIp } from "../../jetcluster/core/model/membership/group-members-by-view.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
@@ -95,10 +97,11 @@ function splitSides({ views = [], members = [], quorum }: JetClusterStatus): Spl
   return sides.sort((a, b) => b.pods.length - a.pods.length);
 }
 
-function backupsView({ spec, status = {} }: JetCluster, { mask }: Presenter): BackupsView {
+function backupsView(cluster: JetCluster, { mask }: Presenter): BackupsView {
+  const { status = {} } = cluster;
   const { archive, backupInBucket: inBucket, lastBackupFailure: failure } = status;
   return {
-    schedule: spec.backup?.schedule,
+    schedule: backupSchedule(cluster),
     lastRestore: status.lastRestore,
     onVolume: archive && {
       generation: archive.generation,
@@ -112,7 +115,8 @@ function backupsView({ spec, status = {} }: JetCluster, { mask }: Presenter): Ba
   };
 }
 
-function clusterCommands({ metadata, spec }: JetCluster, { commands }: Presenter): SuggestedCommand[] {
+function clusterCommands(cluster: JetCluster, { commands }: Presenter): SuggestedCommand[] {
+  const { metadata, spec } = cluster;
   const suggest = (title: string, command: string) => ({
     title,
     command: commands.plugin(`${command} ${metadata.name} -n ${metadata.namespace}`),
@@ -120,7 +124,7 @@ function clusterCommands({ metadata, spec }: JetCluster, { commands }: Presenter
   return [
     suggest("Explain blockers and risks", "why"),
     suggest("Show the members' logs", "logs"),
-    ...(spec.backup ? [suggest("Make a backup", "backup create")] : []),
+    ...(usesArchive({ cluster }) ? [suggest("Make a backup", "backup create")] : []),
     ...(spec.suspend ? [suggest("Start the cluster", "start")] : []),
     suggest("Collect a support report", "report"),
   ];

@@ -16,7 +16,7 @@ import { label, managedBySelector } from "../../api/jetcluster/labels-annotation
 import type { Informer, InformerOptions } from "../../kube/cache/informer.ts";
 import type { StoreChange } from "../../kube/cache/store.ts";
 import { type KubeObject, keyOf, objectKey, type Resource, resources } from "../../kube/resource-types.ts";
-import { dropPodSpec, type SharedInformers } from "../../runtime/shared-informers.ts";
+import { dropPodSpec, dropScheduledJobSpec, type SharedInformers } from "../../runtime/shared-informers.ts";
 import type { Urgency } from "./predicates.ts";
 
 /**
@@ -82,7 +82,7 @@ export function createCaches(options: CacheOptions): Caches {
     podDisruptionBudgets: childInformer(resources.podDisruptionBudgets),
     networkPolicies: childInformer(resources.networkPolicies),
     persistentVolumeClaims: childInformer(resources.persistentVolumeClaims),
-    jobs: childInformer(resources.jobs),
+    jobs: childInformer(resources.jobs, { drop: dropScheduledJobSpec }),
     // Optional: hand-written RBAC for an earlier release may not allow listing CronJobs.
     cronJobs: childInformer(resources.cronJobs, { optional: true }),
   };

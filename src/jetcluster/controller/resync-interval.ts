@@ -5,7 +5,7 @@ import { plan } from "../core/plan/plan.ts";
 import { assess } from "../core/status/condition-inputs.ts";
 import { buildStatus } from "../core/status/status.ts";
 import { isAnyPending, pendingObjects } from "./observe/find-pending-pods-and-pvcs.ts";
-import { longResyncMillis, shortResyncMillis } from "./timing.ts";
+import { longResyncMillis, mediumResyncMillis, shortResyncMillis } from "./timing.ts";
 
 /**
  * Returns how long an idle cluster can go without a reconcile, provided that its objects, members and jobs do not
@@ -19,13 +19,14 @@ export function computeResyncInterval(observation: Observation, status: JetClust
   if (!isFullyObserved(observation)) return undefined;
   // The status write may have been rejected.
   if (!sameJson(observation.cluster.status, status)) return shortResyncMillis;
-  const later = { ...observation, now: observation.now + longResyncMillis };
   // Only a reconcile queries the progress of an archive Job and the sides of a split.
   if (observation.archive?.work || (observation.pods.length > 0 && !observation.jobs)) return shortResyncMillis;
-  const step = plan(later);
-  return step.kind === "done" && sameJson(status, buildStatus(assess(later, step)))
-    ? longResyncMillis
-    : shortResyncMillis;
+  const isUnchangedAfter = (millis: number) => {
+    const later = { ...observation, now: observation.now + millis };
+    const step = plan(later);
+    return step.kind === "done" && sameJson(status, buildStatus(assess(later, step)));
+  };
+  return [longResyncMillis, mediumResyncMillis].find(isUnchangedAfter) ?? shortResyncMillis;
 }
 
 /**

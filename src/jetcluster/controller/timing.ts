@@ -11,6 +11,9 @@ export const idlePollMillis = 10_000;
 /** An idle cluster is reconciled after this long, even if no poll finds a change. */
 export const longResyncMillis = 600_000;
 
+/** The same if a deadline is minutes away, as that of the next backup is once an hour. */
+export const mediumResyncMillis = 120_000;
+
 /** The same for an idle cluster whose plan or status can change with time alone. */
 export const shortResyncMillis = 30_000;
 

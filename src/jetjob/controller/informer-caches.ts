@@ -10,7 +10,7 @@ import { jetJobsOfCluster, watchJetJobs } from "../../jetcluster/controller/watc
 import type { Informer } from "../../kube/cache/informer.ts";
 import type { IndexFunction, StoreChange } from "../../kube/cache/store.ts";
 import { type KubeObject, keyOf, objectKey, resources } from "../../kube/resource-types.ts";
-import { dropPodSpec, type SharedInformers } from "../../runtime/shared-informers.ts";
+import { dropPodSpec, dropScheduledJobSpec, type SharedInformers } from "../../runtime/shared-informers.ts";
 
 export interface JobCaches {
   readonly jetJobs: Informer<JetJob>;
@@ -56,6 +56,11 @@ export function createJobCaches(informers: Pick<SharedInformers, "watch">, enque
       onChange: enqueueOwner,
     }),
     configMaps: informers.watch<V1ConfigMap>({ resource: resources.configMaps, labelSelector, onChange: enqueueOwner }),
-    jobs: informers.watch<V1Job>({ resource: resources.jobs, labelSelector, onChange: enqueueOwner }),
+    jobs: informers.watch<V1Job>({
+      resource: resources.jobs,
+      labelSelector,
+      drop: dropScheduledJobSpec,
+      onChange: enqueueOwner,
+    }),
   };
 }

@@ -1,4 +1,7 @@
-/** A cluster with `spec.backup.autoRestore` loses its only member twice, and is then copied. Each test depends on the one before. */
+/**
+ * A cluster with `spec.backup.autoRestore` loses its only member twice, is copied, and is lost again with the default backups.
+ * Each test depends on the one before.
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { label } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { up } from "../../cluster/cluster.ts";
@@ -6,7 +9,7 @@ import { cleanCluster, nextReader } from "../support/archive/archived-clusters.t
 import { backUp, forceDeleteMembers, restoredTo } from "../support/archive/total-loss.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
 import { testedJob } from "../support/jobs/jet-jobs.ts";
-import { connectionTarget } from "../support/jobs/job-cluster.ts";
+import { connectionTarget, runSuggestedCommand } from "../support/jobs/job-cluster.ts";
 import {
   expectExactlyOnce,
   historyAfterProgress,
@@ -95,4 +98,29 @@ test("copies the running cluster for a new one with restoreFrom.cluster", async 
   expect((await copy.ready(1)).status?.jobs).toMatchObject([{ name: "counter", status: "SUSPENDED" }]);
   client = await nextReader(client, connectionTarget(copy, newestEngine));
   expect(await client.get("stock", "apples")).toBe("before the backup");
+});
+
+test("without spec.backup, the command in the status restores the hourly backup and its JetJob", async () => {
+  await testedCluster(namespace, cluster.name, "Default").apply(jetJobClusterSpec(newestEngine, 1));
+  const schedule = (await cluster.ready(1)).status?.inEffect?.backupSchedule;
+  expect(schedule).toMatch(/^\d+ \* \* \* \*$/);
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
+  await client.set("stock", "apples", "in the hourly backup");
+  const began = Date.now();
+  // Kubernetes makes up for a missed run at once. The Job of an earlier run in this hour would have the same name.
+  await cluster.kubectl("delete", "jobs", "-l", `${label.cluster}=${cluster.name}`);
+  const missed = JSON.stringify({ status: { lastScheduleTime: new Date(began - 2 * 3_600_000) } });
+  await cluster.kubectl("patch", "cronjob/orders-backup", "--subresource=status", "--type=merge", `--patch=${missed}`);
+  const { status } = await cluster.waitFor(
+    "the backup",
+    (now) => Date.parse(now.status?.archive?.copiedSince ?? "") > began,
+  );
+  await forceDeleteMembers(cluster);
+  const lost = await cluster.waitFor("the loss", (now) => now.status?.blockedBy?.[0]?.check === "StateLost");
+  await runSuggestedCommand(lost.status?.blockedBy?.[0]?.command);
+  await restoredTo(cluster, status?.archive?.copiedSince);
+  client = await nextReader(client, connectionTarget(cluster, newestEngine));
+  expect(await client.get("stock", "apples")).toBe("in the hourly backup");
+  await testedJob(cluster, "counter", () => operator).ready();
+  expect(await historyAfterProgress(client, "counter", "v1")).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
 });

@@ -140,7 +140,10 @@ test("uploads a backup to the bucket, and keeps a valid backup on the volume whe
     },
   );
   await before.kubectl("create", "job", `--from=cronjob/${name}-backup`, "accepted");
-  const { status } = await before.waitFor("the bucket", (now) => now.status?.archive?.location !== undefined);
+  const { status } = await before.waitFor(
+    "the bucket",
+    (now) => now.status?.archive?.generation === 2 && now.status.archive.location !== undefined,
+  );
   expect(status?.archive?.location).toMatch(/^s3:\/\/backups\/jet-e2e-bucket-a\/ledger\/generation-\d+-/);
   progress = await waitForCount(reader, { count: 1, keys, timeoutMillis: 60_000 });
 }, 900_000);

@@ -17,7 +17,7 @@ import { annotate } from "../support/members/user-steps.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 
-const cluster = testedCluster("jet-e2e-smallest", "orders");
+const cluster = testedCluster("jet-e2e-smallest", "orders", "Default");
 const target = connectionTarget(cluster, newestEngine);
 const job = testedJob(cluster, "counter", () => operator);
 const stock = { entries: 1_000, length: 100 };

@@ -106,7 +106,7 @@ test("resolves the loss of all members", async () => {
 });
 
 test("resolves a stop that would lose the jobs' state", async () => {
-  await patch({ losslessRestart: { mode: "Disabled" }, suspend: true });
+  await patch({ losslessRestart: { mode: "Disabled" }, backup: null, suspend: true });
   await solve("NotLossless", /losslessRestart\.mode is Disabled/);
   const { status } = await cluster.waitFor(
     "the cluster to be suspended",

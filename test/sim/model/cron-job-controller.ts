@@ -1,3 +1,4 @@
+import { defaultBackupFlag } from "../../../src/api/jetcluster/archive-pod-requests.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { ApiServer, Author, StoredObject } from "./api-server.ts";
 import { controllerReference } from "./controller-reference.ts";
@@ -5,7 +6,7 @@ import { finishedConditionType } from "./job-controller.ts";
 import type { Timeline } from "./timeline.ts";
 
 const author = "cron-job-controller";
-/** The interval between runs. The CronJob's schedule is ignored. */
+/** The interval between runs, whatever the CronJob's schedule. */
 const scheduleIntervalMillis = 60_000;
 
 interface CronJobSpec {
@@ -22,6 +23,8 @@ interface CronJobSpec {
 export class CronJobController {
   /** A quota refuses the Jobs, which leaves no object behind. */
   isRefused = false;
+  /** Most runs are far shorter than an hour, so the default schedule is followed only where a test asks for it. */
+  followsDefaultSchedule = false;
   readonly #api: ApiServer;
   readonly #timeline: Timeline;
   /** UIDs of the Jobs that this controller created. */
@@ -45,7 +48,8 @@ export class CronJobController {
       const isRunning = ownedJobs(this.#api, now).some(
         (job) => this.#own.has(job.metadata.uid ?? "") && !finishedConditionType(job),
       );
-      if (isTime() && !this.isRefused && !cronJobSpec(now).suspend && !isRunning)
+      const isDue = isTime() && (this.followsDefaultSchedule || !JSON.stringify(now.spec).includes(defaultBackupFlag));
+      if (isDue && !this.isRefused && !cronJobSpec(now).suspend && !isRunning)
         this.#own.add(startJob(this.#api, author, now).metadata.uid ?? "");
       this.#await(cronJob, isTime);
     });

@@ -22,18 +22,22 @@ const autoRestore = z
       "out meanwhile. Jobs repeat what they did since the backup. If unset, the operator asks first.",
   );
 
+/** The default of `keep`, which also applies without `spec.backup`. */
+export const defaultKeep = 7;
+
 /** Backups of the running cluster. Changing these fields does not restart members. */
 export const backup = z
   .object({
     schedule: cronJobSchedule(
-      "When to take backups, in CronJob syntax, such as `0 */6 * * *` or `@daily`. If unset, backups are only taken on request.",
+      "When to take backups, in CronJob syntax, such as `0 */6 * * *` or `@daily`. With `Never`, they are only taken on request. " +
+        "If unset, they are taken hourly, at a minute that depends on the cluster's namespace and name.",
     ).exactOptional(),
     timeZone,
     keep: z
       .int()
       .min(1)
       .max(100)
-      .default(7)
+      .default(defaultKeep)
       .describe(
         "The number of backups to keep on the archive volume and in the bucket. " +
           "The oldest is deleted first. Archives saved by a stop do not count. " +
@@ -65,5 +69,5 @@ export const backup = z
     "Backups of the running cluster, written to the archive volume. Requires `losslessRestart.mode: " +
       "Archive`. A backup is as large as an archive, and fails if it would use the space that the next stop needs. " +
       "If members join or leave during a backup, it is retried up to five times. " +
-      "A stop cancels a running backup. If unset, state is only saved when the cluster stops.",
+      "A stop cancels a running backup. If unset, the defaults of these fields apply.",
   );

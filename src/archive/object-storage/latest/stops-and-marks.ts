@@ -6,17 +6,18 @@
 
 import { parseStoredJson } from "../../../api/common/parse-stored-json.ts";
 import { type IncompleteMap, incompleteMapSchema } from "../../../api/jetcluster/incomplete-map-schema.ts";
-import { type GenerationName, generationDirectory } from "../../volume/generation-directories.ts";
+import { type FoundGeneration, type GenerationName, generationDirectory } from "../../volume/generation-directories.ts";
 import { downloadText, listStored, type Storage, type StoredGeneration } from "../bucket-generations-and-owner.ts";
 import { abandonedAfterMillis } from "../retention.ts";
 
 /**
  * - `abandoned`: a restore has gone back to an earlier copy.
+ * - `default`: a backup of the default schedule, which displaces only others of its kind.
  * - `extra`: a backup that was only on the volume until a stop or a restore uploaded it. It does not count toward `keep`.
  * - `foreign`: a JetCluster saved it while the prefix had the newest state of another one.
  * - `incomplete`: it has half-restored maps, which the mark lists. The other marks are empty.
  */
-const markNames = ["abandoned", "extra", "foreign", "incomplete"] as const;
+const markNames = ["abandoned", "default", "extra", "foreign", "incomplete"] as const;
 export type Mark = (typeof markNames)[number];
 export type MarkTexts = Partial<Record<Mark, string>>;
 
@@ -76,6 +77,10 @@ export function latestCopy(copies: readonly BucketCopy[]): BucketCopy | undefine
 
 export function incompleteMark(maps: readonly IncompleteMap[] = []): MarkTexts {
   return maps.length > 0 ? { incomplete: JSON.stringify(maps) } : {};
+}
+
+export function defaultMark({ content }: FoundGeneration): MarkTexts {
+  return content.kind === "complete" && content.default ? { default: "" } : {};
 }
 
 /** @throws StorageError */

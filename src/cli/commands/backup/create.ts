@@ -1,7 +1,9 @@
 import type { V1CronJob, V1Job, V1Pod } from "@kubernetes/client-node";
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
+import { defaultBackupFlag } from "../../../api/jetcluster/archive-pod-requests.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName, uploadContainerName } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { isUncheckedExpiry } from "../../../api/jetcluster/unchecked-kinds.ts";
 import { isSplitNotice } from "../../../api/reasons/split-phrase.ts";
 import { describeUncheckedExpiry } from "../../../jetcluster/core/messages/describe-dropped-data.ts";
@@ -98,7 +100,7 @@ function waitUntilReadyForBackup(
       return undefined;
     }
     const isObserved = cluster.status?.observedGeneration === cluster.metadata.generation;
-    const cronJob = isObserved || !cluster.spec.backup ? await readBackupCronJob(session, cluster) : undefined;
+    const cronJob = isObserved || !usesArchive({ cluster }) ? await readBackupCronJob(session, cluster) : undefined;
     if (cronJob && makesCompleteBackups(cronJob, cluster)) return { cluster, cronJob };
     if (waitedMillis - lastLockedMillis < cronJobUpdateMillis) return undefined;
     const cause = isObserved
@@ -144,9 +146,12 @@ function mayHaveLostState(cluster: JetCluster): boolean {
   return reason === "StatePartlyLost" && !isSplitNotice(message);
 }
 
-/** Builds the same Job as `kubectl create job --from` does. The operator recognizes a backup by its owner. */
+/** Builds a Job as `kubectl create job --from` does, but not as a default backup. The operator recognizes a backup by its owner. */
 function jobFromCronJob({ metadata: { name = "", uid = "" } = {}, spec }: V1CronJob): V1Job {
-  const { metadata, ...template } = spec?.jobTemplate ?? {};
+  const { metadata, ...template } = structuredClone(spec?.jobTemplate) ?? {};
+  const { initContainers = [], containers = [] } = template.spec?.template.spec ?? {};
+  for (const container of [...initContainers, ...containers])
+    if (container.args) container.args = container.args.filter((argument) => argument !== defaultBackupFlag);
   return {
     apiVersion: "batch/v1",
     kind: "Job",

@@ -61,6 +61,8 @@ export interface BackupSource {
    * Scheduled backups are then suspended.
    */
   readonly clusterId: string | undefined;
+  /** No volume will be provisioned, so the pod of a default backup would only stay Pending. */
+  readonly lacksVolume?: true;
   /** Set during a possible loss. Backups then stay on the volume, and the ledger keeps the copy from before the loss. */
   readonly mayBeIncomplete?: true;
   readonly incompleteMaps?: readonly IncompleteMap[];

@@ -1,4 +1,5 @@
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
+import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { mayAcknowledgeMaps } from "../model/archive/current-map-restores.ts";
 import { hasLedger } from "../model/cluster-context.ts";
 import { isRunningOrStarting, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
@@ -22,9 +23,7 @@ export function acceptancesStatus(assessment: Assessment): Pick<JetClusterStatus
     ["JobsHealthy", acceptancesForJobs(assessment)] as const,
     [
       "BackedUp",
-      assessment.cluster.spec.backup && mayAcknowledgeMaps(assessment.context.ledger)
-        ? (["acknowledge-loss"] as const)
-        : [],
+      usesArchive(assessment) && mayAcknowledgeMaps(assessment.context.ledger) ? (["acknowledge-loss"] as const) : [],
     ] as const,
     ["MemorySafe", offersEvictionDespiteMemory(assessment) ? (["lose-data"] as const) : []] as const,
   ];

@@ -2,6 +2,7 @@ import { conditionEntry } from "../../../api/common/condition-and-blocker-entrie
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { Condition, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { label } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { recommendForCluster } from "../autoscaling/recommend-for-cluster.ts";
 import { loadWindowMillis } from "../model/load/load-history.ts";
@@ -56,9 +57,10 @@ const conditions = [
 ];
 
 /** Returns the conditions that apply only if the spec enables their feature. */
-function optionalConditions({ cluster: { spec } }: Assessment) {
+function optionalConditions({ cluster }: Assessment) {
+  const { spec } = cluster;
   return [
-    ...(spec.backup ? [backedUp] : []),
+    ...(usesArchive({ cluster }) ? [backedUp] : []),
     ...(spec.zoneAware ? [zoneLossSafe] : []),
     ...(spec.externalAccess ? [externalAccessReady] : []),
     ...(spec.config?.secrets?.length ? [secretsCurrent] : []),

@@ -92,8 +92,24 @@ export function withLowCpuSettings(spec: JetClusterSpecInput): JetClusterSpecInp
 /** The time allowed for three member JVMs to start at once on a busy machine with two cores. */
 export const startMillis = 480_000;
 
-/** Returns a handle without creating the JetCluster. */
-export function testedCluster(namespace: string, name: string): TestedCluster {
+/**
+ * A default backup would fall into a test by chance, and change which copy is restored. Earlier releases, which some tests
+ * install, do not accept `Never`, so the schedule is the leap day.
+ */
+function withoutDefaultBackups(spec: JetClusterSpecInput): JetClusterSpecInput {
+  const { mode = "Archive" } = spec.losslessRestart ?? {};
+  return mode === "Archive" ? { ...spec, backup: { schedule: "0 0 29 2 *", ...spec.backup } } : spec;
+}
+
+/**
+ * Returns a handle without creating the JetCluster.
+ * @param backups with `Default`, a spec without a schedule gets the operator's hourly backups
+ */
+export function testedCluster(
+  namespace: string,
+  name: string,
+  backups: "Default" | "OnlyAsSpecified" = "OnlyAsSpecified",
+): TestedCluster {
   const api = connect(clusterHost.kubeconfigPath);
   const path = `/apis/${group}/${jetClusterKind.version}/namespaces/${namespace}/jetclusters/${name}`;
   const read = async () => (await api.request("GET", path)) as JetCluster;
@@ -105,7 +121,7 @@ export function testedCluster(namespace: string, name: string): TestedCluster {
       apiVersion: jetClusterKind.apiVersion,
       kind: jetClusterKind.kind,
       metadata: { name, namespace },
-      spec: withLowCpuSettings(spec),
+      spec: withLowCpuSettings(backups === "Default" ? spec : withoutDefaultBackups(spec)),
     });
   const waitFor: TestedCluster["waitFor"] = (what, holds, timeoutMillis = startMillis) =>
     waitForStatus(`${namespace}/${name}: ${what}`, read, holds, timeoutMillis);

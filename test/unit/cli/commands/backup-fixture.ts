@@ -1,6 +1,7 @@
 import type { V1Job } from "@kubernetes/client-node";
 import type { InventoryItem } from "../../../../src/api/jetcluster/archive-inventory-schema.ts";
 import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
+import { usesArchive } from "../../../../src/api/jetcluster/spec/lossless-restart.ts";
 import { backupCronJob } from "../../../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
 import { desiredContext } from "../../jetcluster/core/desired/desired-fixture.ts";
 import { cluster } from "../cluster-fixture.ts";
@@ -16,7 +17,9 @@ export function install(api: ApiServer, spec: object = withBucket, state: "runni
   const cronJob = backupCronJob({ ...desiredContext(), cluster: orders }, source);
   const stored = { name: "orders-backup", namespace: "shop", resourceVersion: "1", uid: "uid-cron" };
   api.objects["jetclusters"] = [orders];
-  api.objects["cronjobs"] = orders.spec.backup ? [{ ...cronJob, metadata: { ...cronJob.metadata, ...stored } }] : [];
+  api.objects["cronjobs"] = usesArchive({ cluster: orders })
+    ? [{ ...cronJob, metadata: { ...cronJob.metadata, ...stored } }]
+    : [];
   return orders;
 }
 

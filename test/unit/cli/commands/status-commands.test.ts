@@ -143,9 +143,7 @@ describe("why", () => {
     );
   });
 
-  test("offers the other copies after a loss, if the cluster has backups", async () => {
-    expect((await api.plugin("why", "stock")).printed).not.toContain("backup restore");
-    for (const { spec } of api.objects["jetclusters"] ?? []) Object.assign(spec ?? {}, { backup: {} });
+  test("offers the other copies after a loss", async () => {
     expect((await api.plugin("why", "stock")).printed).toContain("kubectl jet backup restore stock ID -n shop");
     expect((await api.plugin("why", "orders")).printed).not.toContain("backup restore");
   });

@@ -27,8 +27,8 @@ function withJob(snapshotsOverdueSince?: number, listedAt = now): Observation {
 
 test.each([
   ["time changes nothing", withJob(), 10],
-  ["a job will soon have been without a snapshot for too long", withJob(minutesAgo(25)), 0.5],
-  ["the status will change with time alone", withJob(undefined, minutesAgo(24 * 60 - 5)), 0.5],
+  ["a job will soon have been without a snapshot for too long", withJob(minutesAgo(29)), 0.5],
+  ["the status will change with time alone", withJob(undefined, minutesAgo(24 * 60 - 5)), 2],
 ])("computes the time until the next resync when %s", (_, observation, minutes) => {
   const status = buildStatus(assess(observation, plan(observation)));
   expect(computeResyncInterval({ ...observation, cluster: { ...observation.cluster, status } }, status)).toBe(

@@ -1,5 +1,6 @@
 import type { V1CronJob, V1CronJobSpec, V1PodFailurePolicyRule } from "@kubernetes/client-node";
-import { beginPortVariable } from "../../../../api/jetcluster/archive-pod-requests.ts";
+import { beginPortVariable, defaultBackupFlag } from "../../../../api/jetcluster/archive-pod-requests.ts";
+import { backupSchedule, usesDefaultSchedule } from "../../../../api/jetcluster/backup-schedule.ts";
 import {
   annotation,
   archiveContainerName,
@@ -7,6 +8,7 @@ import {
   port,
   uploadContainerName,
 } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { defaultKeep } from "../../../../api/jetcluster/spec/backup.ts";
 import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { kubernetesSchedule } from "../../../../lib/cron.ts";
 import { contentHash } from "../../../../lib/hash.ts";
@@ -52,14 +54,15 @@ export function backupCronJob(context: DesiredContext, source: BackupSource): V1
 
 function cronJobSpec(context: DesiredContext, source: BackupSource, labels: Record<string, string>): V1CronJobSpec {
   const { spec } = context.cluster;
-  const { schedule, timeZone = "UTC" } = spec.backup ?? {};
+  const schedule = backupSchedule(context.cluster);
   const steps = backupSteps(context, source);
   return {
     schedule: schedule === undefined ? neverSchedule : kubernetesSchedule(schedule),
-    timeZone,
-    suspend: schedule === undefined || source.clusterId === undefined,
+    timeZone: spec.backup?.timeZone ?? "UTC",
+    suspend: schedule === undefined || source.clusterId === undefined || source.lacksVolume === true,
     concurrencyPolicy: "Forbid",
-    successfulJobsHistoryLimit: 3,
+    // The operator caches each finished Job and its pod, and most clusters have the default.
+    successfulJobsHistoryLimit: usesDefaultSchedule(context.cluster) ? 1 : 3,
     failedJobsHistoryLimit: 1,
     jobTemplate: {
       metadata: { labels },
@@ -113,7 +116,7 @@ function backupSteps(context: DesiredContext, source: BackupSource): [...Archive
 
 /** Returns the retention arguments, which are the same for the volume and the bucket. */
 function retentionArguments(context: DesiredContext, { retainedNonce }: BackupSource): string[] {
-  const { keep = 1, keepDays } = context.cluster.spec.backup ?? {};
+  const { keep = defaultKeep, keepDays } = context.cluster.spec.backup ?? {};
   return [
     `--keep=${keep}`,
     ...(keepDays === undefined ? [] : [`--keep-days=${keepDays}`]),
@@ -137,6 +140,7 @@ function backupArguments(context: DesiredContext, source: BackupSource): string[
     // Resolve the members when the backup runs, because they may have been replaced since the CronJob was written.
     `--members-of=${discoveryDnsName(context)}:${port.member}`,
     ...retentionArguments(context, source),
+    ...(usesDefaultSchedule(context.cluster) ? [defaultBackupFlag] : []),
     ...(source.doubtful ? ["--doubtful"] : []),
     ...(clusterId === undefined ? [] : [`--cluster-id=${clusterId}`]),
     ...rateArguments(context),

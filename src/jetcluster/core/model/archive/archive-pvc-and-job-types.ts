@@ -93,6 +93,8 @@ export interface ArchiveJobFacts {
   readonly refusal?: string | undefined;
   readonly refusedJob?: string | undefined;
   readonly result: ArchiveResult | undefined;
+  /** For a backup that the CronJob has started by itself: when it did. */
+  readonly scheduledAt?: Millis | undefined;
   /** The container of a backup whose log explains `problem`. */
   readonly failedIn?: { readonly pod: string; readonly container: string };
   /** Set when a download found that the bucket has no backup yet, or a search found no newer copy to restore. */

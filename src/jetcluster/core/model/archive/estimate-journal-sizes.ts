@@ -1,5 +1,6 @@
 /** Estimates what event journals need: room and time in a save, and heap after a restore. */
 
+import { backupSchedule } from "../../../../api/jetcluster/backup-schedule.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { matchesAnyPattern } from "../../../../api/jetcluster/maps/match-name-patterns.ts";
 import { isObject, userMapConfigs } from "../../../../api/jetcluster/maps/read-map-configs.ts";
@@ -39,9 +40,9 @@ export function estimateFullJournals(
 const bytesPerSecond = 25e6;
 
 /** Lists the journals that a stop may leave out, largest first. A scheduled backup shows their real size instead. */
-export function journalsAtRisk({ cluster: { spec }, stateSize, archive, ledger }: ClusterContext): UnsavedItem[] {
-  if (!stateSize?.known || !stateSize.fullJournals || (spec.backup?.schedule && ledger?.archive?.live)) return [];
-  const { keep, deadlineSeconds } = spec.losslessRestart.archive;
+export function journalsAtRisk({ cluster, stateSize, archive, ledger }: ClusterContext): UnsavedItem[] {
+  if (!stateSize?.known || !stateSize.fullJournals || (backupSchedule(cluster) && ledger?.archive?.live)) return [];
+  const { keep, deadlineSeconds } = cluster.spec.losslessRestart.archive;
   const capacity =
     parseQuantity(archive?.claim?.capacity ?? archive?.claim?.requested ?? "") ?? Number.POSITIVE_INFINITY;
   const ratio = compressionRatio(ledger?.archive);

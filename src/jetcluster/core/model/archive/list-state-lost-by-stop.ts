@@ -165,8 +165,7 @@ export function unsavedJournals({ cluster: { spec }, engine, config }: ClusterCo
 
 /** Lists the event journals that the last good backup lacks, unless the user accepts their loss. Only a copy reveals their size. */
 export function droppedByBackup({ cluster: { spec }, ledger }: ClusterContext): string[] {
-  const dropped =
-    (spec.backup && lastGoodCopy(ledger)?.live?.dropped?.filter((item) => !isUncheckedExpiry(item))) ?? [];
+  const dropped = lastGoodCopy(ledger)?.live?.dropped?.filter((item) => !isUncheckedExpiry(item)) ?? [];
   // The last item can stand for further journals, whose names are unknown.
   const asJournal = (item: string) => (item.includes("/") ? item : `event journal/${item}`);
   return dropped.filter((item) => !matchesAnyPattern(spec.losslessRestart.mayLose ?? [], asJournal(item)));

@@ -109,7 +109,14 @@ export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobFacts
     result: result && { ...result, ...(location !== undefined && { location, notRemoved, otherWriter }) },
     ...pendingStart(job, newestFirst[0]),
     ...silence(newestFirst[0]),
+    ...scheduling(job),
   };
+}
+
+/** Both `kubectl create job --from` and the plugin set this annotation. */
+function scheduling({ metadata }: V1Job): Pick<ArchiveJobFacts, "scheduledAt"> {
+  const isRequested = metadata?.annotations?.["cronjob.kubernetes.io/instantiate"] === "manual";
+  return isRequested ? {} : { scheduledAt: toMillis(metadata?.creationTimestamp) };
 }
 
 /**

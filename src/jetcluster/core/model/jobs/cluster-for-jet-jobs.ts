@@ -162,7 +162,7 @@ function describeJobRepair(cluster: JetCluster, ledger: Ledger): RestoreForJobs 
   const { spec } = cluster;
   const copy = copyForJobRepair(ledger, { cluster });
   const copyForRepair = copy && { ...asRepairSource(copy), jobs: savedJobNames(copy) };
-  if (!spec.backup || spec.suspend || spec.replicas === 0 || (ledger.loss && !copyForRepair)) return {};
+  if (!usesArchive({ cluster }) || spec.suspend || spec.replicas === 0 || (ledger.loss && !copyForRepair)) return {};
   const { repairSource } = ledger.archive ?? {};
   return { ...(copyForRepair && { copyForRepair }), ...(repairSource && { repairSource }) };
 }

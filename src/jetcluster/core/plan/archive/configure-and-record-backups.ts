@@ -1,6 +1,8 @@
 /** Provides the settings for the backup CronJob, and records its newest good backup in the ledger. */
 
+import { backupSchedule } from "../../../../api/jetcluster/backup-schedule.ts";
 import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { longestPauseSeconds } from "../../../../lib/cron.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
@@ -22,7 +24,7 @@ import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { doubtAboutCopy, partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
-import { backupBlocker } from "../checks/archive/archive-volume-usable.ts";
+import { backupBlocker, defaultBackupsLackVolume } from "../checks/archive/archive-volume-usable.ts";
 import { checkMajorityActive, membersAccountedFor } from "../checks/cluster-health.ts";
 import { passes } from "../checks/gates.ts";
 import { nextLockRequest } from "../checks/jet-jobs-and-lock.ts";
@@ -31,10 +33,10 @@ import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
 import { deletedVolumeText } from "./record-lost-volume.ts";
 
-/** Returns what the backup CronJob should back up, or undefined if no backup is requested. */
+/** Returns what the backup CronJob should back up, or undefined if no backup can be made. */
 export function backupSource(context: ClusterContext): BackupSource | undefined {
   const { ledger, cluster, statefulSet } = context;
-  if (!cluster.spec.backup || !ledger || backupBlocker(context)) return undefined;
+  if (!usesArchive(context) || !ledger || backupBlocker(context)) return undefined;
   const partial = partialLossSinceArchive(context);
   const isLost = hasLoss(context, "Total") || partial?.certain || findLoss(context, "BeforeStop")?.certain;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
@@ -47,6 +49,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   const incompleteMaps = currentMapRestores(context).filter(isMapIncomplete).map(toIncompleteMap);
   return {
     ...prefixTakeOver(context),
+    ...(defaultBackupsLackVolume(context) && { lacksVolume: true }),
     ...(incompleteMaps.length > 0 && { incompleteMaps }),
     ...(ledger.jobsOnHold && { held: ledger.jobsOnHold }),
     clusterName: runningClusterName(context),
@@ -72,9 +75,10 @@ function isRunningNormally(ledger: Ledger): boolean {
  * The same manifest may be applied as a drill while the original cluster still runs. That cluster has the same
  * schedule, so it counts as gone only when it has clearly missed a backup.
  */
-function prefixTakeOver({ cluster: { spec }, ledger }: ClusterContext): Pick<BackupSource, "takeOver"> {
-  const { autoRestore, schedule } = spec.backup ?? {};
-  if (!storageOf(spec.restoreFrom) || !autoRestore || !ledger?.restored) return {};
+function prefixTakeOver({ cluster, ledger }: ClusterContext): Pick<BackupSource, "takeOver"> {
+  const { autoRestore } = cluster.spec.backup ?? {};
+  if (!storageOf(cluster.spec.restoreFrom) || !autoRestore || !ledger?.restored) return {};
+  const schedule = backupSchedule(cluster);
   const pause = schedule === undefined ? undefined : longestPauseSeconds(schedule);
   return { takeOver: { nonce: ledger.restored.nonce, afterSeconds: pause ? 1.5 * pause : autoRestore.maxAgeSeconds } };
 }
@@ -192,7 +196,7 @@ function holdsIntactState(context: LedgerContext, clusterId: string): boolean {
 /** The restore's Job is deleted when it has ended, and the JetJobs are unknown for a moment after an operator restart. */
 export function recordPartialRollback(context: LedgerContext): Step | undefined {
   const partialRollback = lastPartialRollback(context);
-  if (!context.cluster.spec.backup || partialRollback?.at === context.ledger.partialRollback?.at) return undefined;
+  if (!usesArchive(context) || partialRollback?.at === context.ledger.partialRollback?.at) return undefined;
   const ledger = { ...withNextEpoch(context.ledger), partialRollback };
   return planEffect(context, { kind: "WriteLedger", ledger }, "recording the rollback of one map or job");
 }

@@ -51,7 +51,6 @@ function restoreSteps(context: ClusterContext, copy: Archive, names: readonly st
   };
   const cost = `which repeats the output since ${copy.at}`;
   const edit = {
-    ...(!spec.backup && { backup: {} }),
     ...(spec.suspend && { suspend: false }),
     ...(spec.replicas === 0 && { replicas: context.replicas }),
   };

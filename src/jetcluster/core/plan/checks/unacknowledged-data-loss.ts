@@ -40,7 +40,7 @@ export const noTotalLoss: Gate = (context) => {
     ? `your decision whether to restore the saved state${verdict ? " (clients are kept out until then)" : ""}`
     : "your confirmation, before the operator changes anything";
   const newer =
-    (context.cluster.spec.backup || lost.lastGood) && lost.clusterId === undefined
+    usesArchive(context) && lost.clusterId === undefined
       ? `; any newer ${lost.lastGood ? "copies" : "backups"} may be incomplete, and are restored only by name (${listBackupsCommand(context.cluster.metadata)})`
       : "";
   return {

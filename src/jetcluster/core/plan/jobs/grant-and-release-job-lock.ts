@@ -3,6 +3,7 @@
  * backup sees the job half replaced. It asks for the lock in its status, and only this planner writes the lock.
  */
 
+import { usesDefaultSchedule } from "../../../../api/jetcluster/backup-schedule.ts";
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { withJobLock, withoutJobLock } from "../../ledger/job-lock-transitions.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
@@ -24,12 +25,14 @@ export function grantJobLock(context: LedgerContext): Step | undefined {
   // A finished backup is recorded only once the jobs are known, and can no longer be recorded after the grant.
   if (!lock || !context.jobs?.known) return undefined;
   const backups = (context.archive?.backups ?? []).filter(({ phase }) => phase === "Starting" || phase === "Ready");
-  if (!backups.every((backup) => isStuck(context, backup))) return undefined;
+  if (!backups.every((backup) => isStuck(context, backup) || givesWay(context, backup))) return undefined;
   // A backup that began under the lock could lack the job. Its deletion is not awaited, because it never ends on a dead node.
   const stuck = backups.find(({ deleting }) => !deleting);
   if (stuck) {
-    const { name, uid, unstarted } = stuck;
-    const cause = unstarted ? (unstarted.why ?? "its pod has not started") : "its node does not answer";
+    const { name, uid, unstarted, silentSince } = stuck;
+    const whileRunning =
+      silentSince === undefined ? "it is a default backup, and takes long" : "its node does not answer";
+    const cause = unstarted ? (unstarted.why ?? "its pod has not started") : whileRunning;
     const message = `canceling backup ${name}, which holds up JetJob ${lock.name}: ${cause}`;
     return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message, "BackupFailed");
   }
@@ -40,6 +43,14 @@ export function grantJobLock(context: LedgerContext): Step | undefined {
 /** A backup that still copies on a silent node fails by itself if a job is replaced (see `requireNoJobReplaced`). */
 function isStuck({ now }: LedgerContext, { unstarted, silentSince }: ArchiveJobFacts): boolean {
   return now - (unstarted?.since ?? silentSince ?? now) > podStartMillis;
+}
+
+/** A small backup ends within this time. A canceled one is not repeated until the next hour. */
+const defaultBackupMillis = 30_000;
+
+/** Nobody has asked for a default backup, so a rollout waits for it only briefly. */
+function givesWay({ now, cluster }: LedgerContext, { scheduledAt = now }: ArchiveJobFacts): boolean {
+  return usesDefaultSchedule(cluster) && now - scheduledAt > defaultBackupMillis;
 }
 
 /** Releases the lock in any state of the cluster. It is kept while the JetJobs are unknown. */

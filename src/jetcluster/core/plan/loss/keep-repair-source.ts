@@ -3,6 +3,7 @@
  * job, so the last good copy is exempt from retention until the job runs again and a newer copy has it.
  */
 
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { knownJobs } from "../../../../hazelcast/job-status.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
@@ -18,7 +19,7 @@ import type { Step } from "../step/step.ts";
 export function withRepairSource(context: LedgerContext): Ledger {
   const { ledger } = context;
   const copy = hasLoss(context, "Partial", "VanishedJobs") && copyForJobRepair(ledger, context);
-  if (!copy || !ledger.archive || ledger.archive.repairSource || !context.cluster.spec.backup) return ledger;
+  if (!copy || !ledger.archive || ledger.archive.repairSource || !usesArchive(context)) return ledger;
   const candidates = areJetJobsUnknown(context)
     ? (copy.live?.names ?? copy.jobs.flatMap(({ name }) => name ?? []))
     : jetJobsWithout(context, hasOwnState);

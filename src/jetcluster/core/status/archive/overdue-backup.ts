@@ -5,6 +5,7 @@
  */
 
 import { findCondition } from "../../../../api/common/condition-and-blocker-entries.ts";
+import { backupSchedule } from "../../../../api/jetcluster/backup-schedule.ts";
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { nextRun } from "../../../../lib/cron.ts";
 import type { Millis } from "../../../../lib/millis.ts";
@@ -26,7 +27,8 @@ const clockSkewMillis: Millis = 30_000;
 export function overdueBackup(assessment: Assessment): Omit<ConditionResult, "type"> | undefined {
   const { cluster, context } = assessment;
   const { now, archive } = context;
-  const { schedule, timeZone = "UTC" } = cluster.spec.backup ?? {};
+  const schedule = backupSchedule(cluster);
+  const { timeZone = "UTC" } = cluster.spec.backup ?? {};
   if (schedule === undefined) return undefined;
   const runAfter = (time: Millis) => nextRun(schedule, timeZone, time) ?? Number.POSITIVE_INFINITY;
   const previous = findCondition(cluster, "BackedUp");

@@ -33,8 +33,7 @@ export function describeStorageClassChange(
     ...(spec.backup?.to ? [backUp] : []),
     `kubectl delete pvc ${claim.name} -n ${metadata.namespace}`,
   ];
-  const afterwards = spec.backup ? " Make a backup as soon as the new claim exists." : "";
-  return `${pending}, which deletes all copies on it.${afterwards} To replace it: ${steps.join(" && ")}`;
+  return `${pending}, which deletes all copies on it. Make a backup as soon as the new claim exists. To replace it: ${steps.join(" && ")}`;
 }
 
 /** The command fails if the class gives no usable volume, or if the steps are no longer safe when the user runs them. */

@@ -26,9 +26,9 @@ export function unreachableVolume(context: ClusterContext): Finding | undefined 
   }
   const node = claim.createdForNode;
   if (!node || !context.pods.some(({ nodeLost, place }) => nodeLost && place?.nodeName === node)) return undefined;
-  const check = context.cluster.spec.backup ? ` To find out: kubectl jet backup create ${name} -n ${namespace}` : "";
   const message =
     `The volume of ${claim.name} was created for the node ${node}, which does not answer. ` +
-    `If no other node can mount it, neither a backup nor a stop can run until that node is back.${check}`;
+    `If no other node can mount it, neither a backup nor a stop can run until that node is back. ` +
+    `To find out: kubectl jet backup create ${name} -n ${namespace}`;
   return { status: "Unknown", reason, message };
 }

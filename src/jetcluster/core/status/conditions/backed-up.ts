@@ -1,6 +1,8 @@
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
+import { backupSchedule } from "../../../../api/jetcluster/backup-schedule.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import { archiveContainerName } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { RefusalReason } from "../../../../api/reasons/archive-errors.ts";
 import { toApiTimestamp, truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
@@ -17,7 +19,7 @@ import { isUpload } from "../../model/archive/find-archive-job.ts";
 import { droppedByBackup, uncheckedByBackup } from "../../model/archive/list-state-lost-by-stop.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
-import { backupBlocker } from "../../plan/checks/archive/archive-volume-usable.ts";
+import { backupBlocker, defaultBackupsLackVolume } from "../../plan/checks/archive/archive-volume-usable.ts";
 import { isHealthy } from "../../plan/checks/cluster-health.ts";
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import { describeIncompleteMap } from "../archive/incomplete-map.ts";
@@ -47,6 +49,10 @@ function assessBackups(assessment: Assessment): ConditionResult {
   const { archive } = ledger ?? {};
   const blockingReason = whyBackupsImpossible(assessment);
   if (blockingReason) return { type, status: "False", ...blockingReason };
+  if (defaultBackupsLackVolume(assessment.context)) {
+    const message = "Backups begin when the archive's PVC gets a volume: see the condition LosslessReady.";
+    return { type, status: "Unknown", reason: "NoBackupYet", message };
+  }
   const newestBackupText = describeRecovery(assessment);
   const failure = currentFailure(assessment) ?? earlierFailure(assessment);
   if (failure) {
@@ -79,9 +85,14 @@ function assessBackups(assessment: Assessment): ConditionResult {
   if ((due || returnsOtherCopy(assessment)) && kept?.status !== "False")
     return { type, status: "Unknown", reason: "NoBackupYet", message: newestBackupText };
   if (kept) return kept;
-  const isScheduled = cluster.spec.backup?.schedule !== undefined;
-  const message = isScheduled ? "The first backup will run on schedule." : "Backups run only on request.";
-  return { type, status: "Unknown", reason: "NoBackupYet", message };
+  return { type, status: "Unknown", reason: "NoBackupYet", message: describeFirstBackup(cluster) };
+}
+
+function describeFirstBackup(cluster: Assessment["cluster"]): string {
+  const schedule = backupSchedule(cluster);
+  return schedule === undefined
+    ? "Backups run only on request."
+    : `The first backup will run on the schedule "${schedule}".`;
 }
 
 /** Surplus backups endanger nothing, and are normal in a bucket that locks its objects. */
@@ -290,7 +301,7 @@ function earlierFailure(assessment: Assessment): JetClusterStatus["lastBackupFai
 }
 
 export function lastBackupFailureStatus(assessment: Assessment): Pick<JetClusterStatus, "lastBackupFailure"> {
-  if (!assessment.cluster.spec.backup) return {};
+  if (!usesArchive(assessment)) return {};
   const current = currentFailure(assessment);
   const earlier = earlierFailure(assessment);
   if (!current) return earlier ? { lastBackupFailure: earlier } : {};

@@ -6,6 +6,7 @@ import { findForeignGenerations } from "../../../../../src/archive/volume/foreig
 import {
   type Generation,
   listGenerations,
+  markDefault,
   markInterim,
 } from "../../../../../src/archive/volume/generation-directories.ts";
 import { claimDirectory } from "../../../../../src/archive/volume/volume-ownership.ts";
@@ -108,6 +109,20 @@ describe("the archive of a stop", () => {
     await orders.catchUp(stop);
     expect((await recover()).nonce).toBe(stop.nonce);
   });
+});
+
+test("default backups displace no requested one in the bucket", async () => {
+  const backUpByDefault = async () => {
+    await markDefault(await orders.backUpLocally());
+    await run("upload", `--directory=${orders.backups}`, "--keep=2");
+  };
+  await orders.backUp("--keep=2");
+  for (const _ of [2, 3, 4]) await backUpByDefault();
+  expect(await storedIds()).toEqual(["backup-4", "backup-3", "backup-1"]);
+  await orders.backUp("--keep=2");
+  expect(await storedIds()).toEqual(["backup-5", "backup-4", "backup-1"]);
+  await orders.backUp("--keep=2");
+  expect(await storedIds()).toEqual(["backup-6", "backup-5"]);
 });
 
 describe("a restore", () => {

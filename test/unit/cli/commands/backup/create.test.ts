@@ -50,6 +50,13 @@ test("creates a Job that the CronJob owns, shows its progress and waits for the 
   expect(currentJob(api)?.metadata?.ownerReferences).toMatchObject([{ uid: "uid-cron", controller: true }]);
 });
 
+test("does not make a default backup, which later ones would displace", async () => {
+  install(api, { backup: {} });
+  expect(JSON.stringify(api.objects["cronjobs"])).toContain('"--default"');
+  await create([() => setPod(api, { archive: copied })]);
+  expect(JSON.stringify(currentJob(api))).not.toContain('"--default"');
+});
+
 test("prints the full ID as JSON", async () => {
   install(api, { backup: {} });
   const { printed } = await create([() => setPod(api, { archive: copied })], "-o", "json");
@@ -110,7 +117,7 @@ test("stops waiting for a pod that does not start", async () => {
 }, 60_000);
 
 test.each([
-  ["spec.backup is unset", () => install(api, {}), "has no spec.backup"],
+  ["the mode has no archive", () => install(api, { losslessRestart: { mode: "Disabled" } }), "need Archive"],
   ["the cluster is stopped", () => install(api, { ...withBucket, suspend: true }), "kubectl jet start orders"],
   ["an operation is in progress", () => install(api, withBucket, "busy"), "cannot be backed up now"],
   [

@@ -1,5 +1,6 @@
 /** Gates that require the archive PVC to exist, to belong to this cluster and to be unused by other Jobs. */
 
+import { usesDefaultSchedule } from "../../../../../api/jetcluster/backup-schedule.ts";
 import { childNames } from "../../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped } from "../../../../../api/jetcluster/spec/lossless-restart.ts";
 import { restoreFromBucketAdvice } from "../../../messages/lost-volume-advice.ts";
@@ -77,6 +78,11 @@ export const noForeignArchive: Gate = (context) => {
  */
 export function backupBlocker(context: ClusterContext): Blocker | undefined {
   return firstBlocker(context, [archiveImageKnown, noForeignArchive]);
+}
+
+/** Default backups wait while the PVC can get no volume, which LosslessReady reports. */
+export function defaultBackupsLackVolume({ archive, cluster }: ClusterContext): boolean {
+  return usesDefaultSchedule(cluster) && archive?.claim?.withoutClass === true && !archive.claim.bound;
 }
 
 /** Requires that no Job uses the volume, and that no pod of an earlier Job can still write to it. */

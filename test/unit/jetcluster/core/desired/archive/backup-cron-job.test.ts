@@ -104,7 +104,7 @@ describe("the backup CronJob", () => {
   });
 
   test("is suspended if there is no schedule or the cluster has no state to back up", () => {
-    expect(buildCronJob({}).suspend).toBe(true);
+    expect(buildCronJob({ schedule: "Never" }).suspend).toBe(true);
     const spec = { losslessRestart: { mode: "Archive" as const }, backup: { schedule: "0 * * * *" } };
     const lost = backupCronJob(desiredContext({ spec }), { ...source, clusterId: undefined });
     expect(lost.spec?.suspend).toBe(true);

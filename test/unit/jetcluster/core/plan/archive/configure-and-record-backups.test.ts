@@ -209,12 +209,12 @@ describe.each([5, 7])("while a scale-up to %i members waits for room", (size) =>
   });
 });
 
-test.each<[string, Case]>([
-  ["without spec.backup", cluster({ spec: archiveMode })],
-  ["before the cluster is created", { spec, archive: volume() }],
-])("there is no backup CronJob %s", (_, scenario) => {
-  expect(backupSource(clusterContext(observe(scenario)))).toBeUndefined();
-});
+test.each<[string, Case]>([["before the cluster is created", { spec, archive: volume() }]])(
+  "there is no backup CronJob %s",
+  (_, scenario) => {
+    expect(backupSource(clusterContext(observe(scenario)))).toBeUndefined();
+  },
+);
 
 describe("the bucket prefix of an earlier cluster", () => {
   const s3 = { bucket: "backups" };
@@ -223,7 +223,12 @@ describe("the bucket prefix of an earlier cluster", () => {
   const restored = { nonce: "n", source: "backup", generation: 3, stateAt: at, at } as const;
 
   test.each<[string, Case, object | undefined]>([
-    ["is taken over after a restore from it", {}, { nonce: "n", afterSeconds: 600 }],
+    ["is taken over after a restore from it", {}, { nonce: "n", afterSeconds: 5_400 }],
+    [
+      "is taken over without a schedule",
+      { spec: { ...recreated, backup: { ...recreated.backup, schedule: "Never" } } },
+      { nonce: "n", afterSeconds: 600 },
+    ],
     ["is left alone after an empty start", { ledger: running }, undefined],
     ["is left alone without restoreFrom", { spec: restoring }, undefined],
     ["is left alone without autoRestore", { spec: { ...recreated, backup: { to: { s3 } } } }, undefined],

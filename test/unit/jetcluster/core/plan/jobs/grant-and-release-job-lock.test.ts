@@ -95,6 +95,18 @@ describe("a request for the lock", () => {
     expect(nextStep(requested(backedUpCase({ archive: { ...succeededBackups({}), backups } })))).toContain(expected);
   });
 
+  test.each([
+    ["a default backup", 10, {}, {}, "done"],
+    ["a default backup", 40, {}, {}, "DeleteArchiveJob"],
+    ["a requested backup", 40, {}, { "cronjob.kubernetes.io/instantiate": "manual" }, "done"],
+    ["a backup of the user's schedule", 40, { schedule: "@hourly" }, {}, "done"],
+  ])("treats %s that has run for %i s", (_, seconds, backup, annotations, expected) => {
+    const metadata = { name: "orders-backup-1", annotations, creationTimestamp: new Date(now - seconds * 1_000) };
+    const backups = [backupFacts({ metadata }, [{ metadata, status: { phase: "Running" } }])];
+    const scenario = backedUpCase({ archive: { ...succeededBackups(), backups } });
+    expect(nextStep(requested({ ...scenario, spec: { ...scenario.spec, backup } }))).toContain(expected);
+  });
+
   test("waits for a running backup, and keeps the next one from starting", () => {
     const { backups = [], ...volume } = succeededBackups({});
     const running = backups.map((backup) => ({ ...backup, phase: "Starting" as const, result: undefined }));

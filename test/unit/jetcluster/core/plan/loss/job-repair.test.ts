@@ -141,7 +141,7 @@ test.each<[string, Ledger, Case, string[]]>([
   ["a job without a JetJob", gone("fraud", "manual"), {}, ["--job=fraud", "--job=manual", "engine's own tools"]],
   ["a job that is newer than the copy", gone("late"), {}, ["backup 4 has no state"]],
   ["a name that a shell would expand", gone("$(id)"), {}, ["--job=NAME"]],
-  ["a cluster without spec.backup", lost, { spec: withoutBackup }, ['{"backup":{}}']],
+  ["a cluster without spec.backup", lost, { spec: withoutBackup }, ["--job="]],
   ["a stop that waits for the decision", lost, { spec: { ...spec, suspend: true } }, ['{"suspend":false}']],
 ])("has a step for %s", (_, ledger, more, parts) => {
   expect(noLossSinceArchive(contextOf(ledger, more))?.remedy).toEqual(naming(...parts));

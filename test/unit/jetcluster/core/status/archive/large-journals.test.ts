@@ -9,7 +9,14 @@ import { backedUpCase, ledgerAfter, succeededBackups } from "../../backup-fixtur
 import { clusterUid, observe } from "../../observation-fixture.ts";
 
 /** Entries have 1 kB, so the full journal has 400 MB. */
-const usual = { storage: "1Gi", capacity: 200_000, entries: 1_000, enabled: true, mayLose: [] as string[], backup: {} };
+const usual = {
+  storage: "1Gi",
+  capacity: 200_000,
+  entries: 1_000,
+  enabled: true,
+  mayLose: [] as string[],
+  backup: { schedule: "Never" } as { schedule?: string },
+};
 
 test.each<[string, string, Partial<typeof usual>]>([
   ["Unknown", "may not fit the volume", {}],
@@ -18,7 +25,7 @@ test.each<[string, string, Partial<typeof usual>]>([
   ["True", "has too few keys to fill", { entries: 10 }],
   ["True", "is disabled", { enabled: false }],
   ["True", "may be lost", { mayLose: ["event journal/in"] }],
-  ["True", "was kept by a scheduled backup", { backup: { schedule: "0 * * * *" } }],
+  ["True", "was kept by a scheduled backup", { backup: {} }],
 ])("AllStateKept is %s for a journal that %s", (status, _, changes) => {
   const { storage, capacity, entries, enabled, mayLose, backup } = { ...usual, ...changes };
   const claim = archiveClaimFacts({ status: { phase: "Bound", capacity: { storage } } }, clusterUid);
