@@ -161,6 +161,7 @@ function describeConsequence(cluster: JetCluster, obstacle: Obstacle): string {
   const { check, observed, remedy, command } = obstacle;
   if (observed === findCondition(cluster, "BackedUp")?.message && lossReasons.includes(check))
     return `BackedUp is False (${check})`;
+  if (check === "DeletionWaits") return `${check}: ${remedy}`;
   if (isHeld(obstacle)) return `${check}: ${observed}; ${heldPodsWarning}`;
   return `${check}: ${firstSentence(observed)}${command && isTransient(obstacle) ? `; ${remedy}` : ""}`;
 }

@@ -172,7 +172,7 @@ async function stopAndStart(cluster: TestedCluster): Promise<void> {
 /** The rows are only seconds old, and `status.notKept` is refreshed every ten minutes, or in the background after any edit. */
 async function deletePods(cluster: TestedCluster): Promise<void> {
   const { spec } = await cluster.read();
-  await patchSpec(cluster, { deletion: { timeoutSeconds: spec.deletion.timeoutSeconds + 1 } });
+  await patchSpec(cluster, { deletion: { timeoutSeconds: (spec.deletion.timeoutSeconds ?? 600) + 1 } });
   await settle(cluster);
   await sleep(15_000);
   await deleteMemberPods(cluster);

@@ -200,7 +200,19 @@ export const acceptLoss = (timing?: Partial<Pick<UserAction, "when" | "pause">>)
     timing,
   );
 
+/** Most runs cannot resolve what holds a save up, so their user sets a timeout. */
 export const deleteCluster = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
+  act(
+    "deletes the JetCluster with a timeout",
+    (world) => {
+      if (!world.cluster) return;
+      edit({ deletion: { timeoutSeconds: 600, ...world.cluster.spec.deletion } }).act(world);
+      deleteWithoutTimeout().act(world);
+    },
+    timing,
+  );
+
+export const deleteWithoutTimeout = (timing?: Partial<Pick<UserAction, "when" | "pause">>) =>
   act(
     "deletes the JetCluster",
     (world) => {

@@ -124,3 +124,19 @@ test("without spec.backup, the command in the status restores the hourly backup 
   await testedJob(cluster, "counter", () => operator).ready();
   expect(await historyAfterProgress(client, "counter", "v1")).toMatchObject({ emptyStarts: 1, wrong: 0, missing: 0 });
 });
+
+test("a deletion that cannot save waits, until the user runs the command in the status", async () => {
+  const { deletion: _, ...spec } = jetJobClusterSpec(newestEngine, 1);
+  const resources = { requests: { cpu: "1000" }, limits: { cpu: "1000" } };
+  const losslessRestart = { mode: "Archive", archive: { ...spec.losslessRestart.archive, resources } } as const;
+  await testedCluster(namespace, cluster.name, "Default").apply({ ...spec, losslessRestart });
+  await cluster.waitFor("the finalizer", ({ metadata }) => metadata.finalizers !== undefined);
+  await cluster.kubectl("delete", "jetcluster", cluster.name, "--wait=false");
+  const { spec: stored, status } = await cluster.waitFor("the wait", (now) =>
+    /Insufficient cpu/.test(now.status?.blockedBy?.[0]?.observed ?? ""),
+  );
+  expect(stored.deletion).toEqual({ graceful: true });
+  const { remedy = "" } = status?.blockedBy?.find(({ check }) => check === "DeletionWaits") ?? {};
+  await runSuggestedCommand(remedy);
+  await cluster.remove();
+});

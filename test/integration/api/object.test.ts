@@ -36,7 +36,7 @@ describe("defaults", () => {
       jobs: { duringDisruption: "KeepRunning", resume: "Automatic", quorumRefresh: "Automatic" },
       splitBrain: { settleSeconds: 60, minority: "SuspendJobs" },
       network: { policy: "Restricted", clients: [] },
-      deletion: { graceful: true, timeoutSeconds: 600 },
+      deletion: { graceful: true },
       persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" },
       jvm: { heapPercent: 60, options: [] },
       service: { type: "ClusterIP" },

@@ -71,10 +71,11 @@ export const deletion = z
       .int()
       .min(1)
       .max(86_400)
-      .default(600)
       .describe(
-        "Time limit for the graceful stop. When it expires, the cluster is deleted even if its state has not been saved.",
-      ),
+        "Time limit for the graceful stop. When it expires, the cluster is deleted even if its state has not been saved. " +
+          "If unset, a deletion waits until the state is saved. If you set it during a deletion, the time counts from then.",
+      )
+      .exactOptional(),
   })
   .describe("What happens when the JetCluster is deleted.");
 

@@ -51,6 +51,12 @@ export const savedStateReasons = {
     advice:
       "Revert the key. To apply it and lose all state, remove `spec.backup`, set the mode to `Disabled` and accept `lose-data`.",
   },
+  DeletionWaits: {
+    resolution: "Transient",
+    meaning: "The JetCluster is being deleted, and stays until its state is saved.",
+    advice:
+      "Wait, or resolve the other entries of `status.blockedBy`. You can also [end the wait](stop-and-start.md#deleting-a-cluster), which can lose the state.",
+  },
   ForeignJobs: {
     resolution: "NeedsUser",
     meaning: "The cluster that is to be restored already has jobs.",
@@ -92,7 +98,7 @@ export const savedStateReasons = {
   RetentionPending: {
     resolution: "Transient",
     meaning: "During a deletion, the retention policy has not been applied to the PVCs yet.",
-    advice: "Look for `ChildRefused`. The deletion continues after `spec.deletion.timeoutSeconds` in any case.",
+    advice: "Look for `ChildRefused`. The deletion waits unless you [end it](stop-and-start.md#deleting-a-cluster).",
   },
   SaveFailed: {
     resolution: "Transient",

@@ -144,6 +144,7 @@ async function measureStateSize(
     ...(fewBackups.length > 0 && { fewBackups }),
     ...(fullJournals.length > 0 && { fullJournals }),
     ...(sqlObjects > 0 && { sqlObjects }),
+    ...(inventory.objects.some(({ name }) => !name.startsWith("__jet.")) && { hasStructures: true }),
     ...(inventory.objects.some(({ service }) => service === "hz:impl:replicatedMapService") && {
       hasReplicatedMaps: true,
     }),

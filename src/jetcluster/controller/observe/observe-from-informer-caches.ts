@@ -127,9 +127,13 @@ function parseStatefulSet(object: Parameters<typeof statefulSetFacts>[0]): State
  * jumps forward or a machine that was suspended does not expire the timeout before anything is saved.
  * @param elapsed returns monotonic time in milliseconds.
  */
-function deletionSeenAt(state: PerClusterState, { metadata }: JetCluster, now: Millis, elapsed: () => number) {
+function deletionSeenAt(state: PerClusterState, { metadata, spec }: JetCluster, now: Millis, elapsed: () => number) {
   const { uid, deletionTimestamp } = metadata;
-  if (deletionTimestamp === undefined) return undefined;
+  // A timeout that is set during the deletion must leave time for a save.
+  if (deletionTimestamp === undefined || spec.deletion.timeoutSeconds === undefined) {
+    if (state.deletionSeen) delete state.deletionSeen;
+    return undefined;
+  }
   if (state.deletionSeen?.uid === uid) return now - (elapsed() - state.deletionSeen.at);
   state.deletionSeen = { uid, at: elapsed() };
   return now;

@@ -2,12 +2,12 @@
 
 import { blockedByEntry } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { BlockedBy } from "../../../api/jetcluster/jet-cluster.ts";
-import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, finalizer } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { BlockReason } from "../../../api/reasons/cluster-block-reasons.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { archiveName } from "../ledger/archive-record-schema.ts";
 import { lastGoodCopy } from "../ledger/loss-record.ts";
-import { editCommand } from "../messages/kubectl-commands.ts";
+import { editCommand, patchCommand } from "../messages/kubectl-commands.ts";
 import { heldPodsWarning } from "../messages/recognized-phrases.ts";
 import { isInterimBackup } from "../model/archive/find-archive-job.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
@@ -19,7 +19,7 @@ import type { Assessment } from "./condition-inputs.ts";
 import { observedWithOperation } from "./describe-blocked-operation.ts";
 
 export function blockedByStatus(assessment: Assessment): BlockedBy[] {
-  return withHeldPodsNotice(assessment).map((blocker) => {
+  return [...withHeldPodsNotice(assessment), ...deletionNotice(assessment.context)].map((blocker) => {
     const failed = {
       check: blocker.check,
       observed: observedWithOperation(assessment, blocker),
@@ -48,6 +48,25 @@ function withHeldPodsNotice({ context, ledger, blockers }: Assessment): readonly
     remedy: `wait, at most until ${deadline}, and ${heldPodsWarning}`,
   };
   return [...blockers.filter(({ check }) => check !== notice.check), notice];
+}
+
+/** Anything can hold a deletion up for good, so the ways out are shown throughout. */
+function deletionNotice({ cluster, deleting, namespaceTerminating }: ClusterContext): Blocker[] {
+  const { metadata, spec } = cluster;
+  const isAwaited = deleting && metadata.finalizers?.includes(finalizer) && !namespaceTerminating;
+  if (!isAwaited || !spec.deletion.graceful || spec.deletion.timeoutSeconds !== undefined) return [];
+  const limit = patchCommand(metadata, { deletion: { timeoutSeconds: 600 } });
+  const skip = patchCommand(metadata, { deletion: { graceful: false } });
+  return [
+    {
+      check: "DeletionWaits",
+      observed: "the deletion waits until the state is saved",
+      needed: "a complete save",
+      remedy:
+        `wait, and resolve what holds the save up; or, to save what can be saved in ten minutes and lose the rest: ${limit}; ` +
+        `or, to delete the cluster at once and lose its state: ${skip}`,
+    },
+  ];
 }
 
 function describeFallback({ ledger, archive }: ClusterContext): string {

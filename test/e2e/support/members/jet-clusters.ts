@@ -101,14 +101,19 @@ function withoutDefaultBackups(spec: JetClusterSpecInput): JetClusterSpecInput {
   return mode === "Archive" ? { ...spec, backup: { schedule: "0 0 29 2 *", ...spec.backup } } : spec;
 }
 
+/** Many tests leave a cluster behind that cannot be saved. Its deletion would otherwise wait for good. */
+function withDeletionTimeout(spec: JetClusterSpecInput): JetClusterSpecInput {
+  return { ...spec, deletion: { timeoutSeconds: 600, ...spec.deletion } };
+}
+
 /**
  * Returns a handle without creating the JetCluster.
- * @param backups with `Default`, a spec without a schedule gets the operator's hourly backups
+ * @param defaults with `Default`, the cluster gets the operator's hourly backups, and its deletion has no timeout
  */
 export function testedCluster(
   namespace: string,
   name: string,
-  backups: "Default" | "OnlyAsSpecified" = "OnlyAsSpecified",
+  defaults: "Default" | "Predictable" = "Predictable",
 ): TestedCluster {
   const api = connect(clusterHost.kubeconfigPath);
   const path = `/apis/${group}/${jetClusterKind.version}/namespaces/${namespace}/jetclusters/${name}`;
@@ -121,7 +126,7 @@ export function testedCluster(
       apiVersion: jetClusterKind.apiVersion,
       kind: jetClusterKind.kind,
       metadata: { name, namespace },
-      spec: withLowCpuSettings(backups === "Default" ? spec : withoutDefaultBackups(spec)),
+      spec: withLowCpuSettings(defaults === "Default" ? spec : withoutDefaultBackups(withDeletionTimeout(spec))),
     });
   const waitFor: TestedCluster["waitFor"] = (what, holds, timeoutMillis = startMillis) =>
     waitForStatus(`${namespace}/${name}: ${what}`, read, holds, timeoutMillis);

@@ -27,7 +27,7 @@ describe("defaults", () => {
       jobs: { duringDisruption: "KeepRunning", resume: "Automatic", quorumRefresh: "Automatic" },
       splitBrain: { settleSeconds: 60, minority: "SuspendJobs" },
       network: { policy: "Restricted", clients: [] },
-      deletion: { graceful: true, timeoutSeconds: 600 },
+      deletion: { graceful: true },
       persistentVolumeClaimRetentionPolicy: { whenDeleted: "Retain", whenScaled: "Retain" },
       jvm: { heapPercent: 60, options: [] },
       service: { type: "ClusterIP" },
@@ -41,7 +41,7 @@ describe("defaults", () => {
     expect(given).toMatchObject({
       replicas: 5,
       jobs: { duringDisruption: "KeepRunning", resume: "Manual" },
-      deletion: { graceful: false, timeoutSeconds: 600 },
+      deletion: { graceful: false },
     });
   });
 

@@ -1,7 +1,7 @@
 /**
- * A stop normally waits, or asks the user, rather than lose anything. A deletion has a deadline after which nothing is
- * saved, so it saves whatever there is, even if it arrives in the middle of another stop. This file lists everything
- * that a deletion waives. Each flag is true for a normal stop and false once a deletion waives it. The planner reads
+ * A stop normally waits, or asks the user, rather than lose anything. After the timeout of a deletion nothing is saved, so
+ * such a deletion saves whatever there is, even if it arrives in the middle of another stop. A deletion without a timeout
+ * waives only what loses nothing. Each flag is true for a normal stop and false once it is waived. The planner reads
  * these flags instead of testing for a deletion. Held pods have a deadline too. Their stop waives at once what loses
  * nothing, and the rest after half of their grace period.
  */
@@ -9,6 +9,7 @@
 import { isCopyChosen } from "../archive/restore-request-annotation.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import { deletionTime, heldPods, isGraceSpent } from "../pods/held-pods.ts";
+import { isKnownToBeEmpty } from "./deletion-deadline.ts";
 
 export interface StopPolicy {
   /** The reason that the ledger records for a requested stop. */
@@ -37,8 +38,10 @@ export interface StopPolicy {
   readonly finishesRollingUpdate: boolean;
   /** A cluster state that the user has set holds up the stop. */
   readonly keepsUsersClusterState: boolean;
-  /** The stop keeps trying if there is nothing newer to save, or no volume to save to. */
+  /** The stop keeps trying if there is nothing newer to save. */
   readonly insistsOnSaving: boolean;
+  /** The stop keeps trying if there is no volume to save to. */
+  readonly waitsForVolume: boolean;
   /** A save to a deleted PVC is given up. With a deadline, its volume may be retained, and a second save may not fit. */
   readonly requiresLastingVolume: boolean;
   /** The save starts over if another attempt would capture newer state. */
@@ -50,9 +53,10 @@ export interface StopPolicy {
 export function stopPolicy(context: ClusterContext): StopPolicy {
   const held = heldPods(context);
   const staysAfterStop = !context.deleting;
-  const hasNoDeadline = staysAfterStop && held.length === 0;
+  const hasTimeout = context.deleting && context.cluster.spec.deletion.timeoutSeconds !== undefined;
+  const hasNoDeadline = !hasTimeout && held.length === 0;
   const isGraceShort = isGraceSpent(held, context.now, 1 / 2);
-  const keepsEverything = staysAfterStop && !isGraceShort;
+  const keepsEverything = !hasTimeout && !isGraceShort;
   return {
     because: staysAfterStop ? "Suspend" : "Remove",
     asksBeforeLosingState: staysAfterStop,
@@ -60,14 +64,15 @@ export function stopPolicy(context: ClusterContext): StopPolicy {
     requiresCompleteSnapshots: keepsEverything,
     requiresWrittenEntries: keepsEverything,
     requiresClientsGone: keepsEverything,
-    blocksOnLoss: hasNoDeadline && !isCopyChosen(context.cluster),
+    blocksOnLoss: staysAfterStop && hasNoDeadline && !isCopyChosen(context.cluster),
     waitsForJobFacts: keepsEverything,
     waitsForUnreachableNodes: hasNoDeadline,
     waitsForMerge: hasNoDeadline,
     waitsFullJobTimeout: !isDeletionTimeoutHalfSpent(context) && !isGraceShort,
-    finishesRollingUpdate: hasNoDeadline,
+    finishesRollingUpdate: staysAfterStop && hasNoDeadline,
     keepsUsersClusterState: hasNoDeadline,
     insistsOnSaving: staysAfterStop,
+    waitsForVolume: staysAfterStop || (!hasTimeout && !isKnownToBeEmpty(context)),
     requiresLastingVolume: hasNoDeadline,
     retriesForNewerState: keepsEverything,
     allowsRestore: staysAfterStop,
@@ -78,12 +83,14 @@ export function stopPolicy(context: ClusterContext): StopPolicy {
 export function halfwayToDeadline(context: ClusterContext): string | undefined {
   const { cluster, deletionSeenAt } = context;
   const times = heldPods(context).map((pod) => deletionTime(pod) + (pod.graceMillis ?? 0) / 2);
-  if (deletionSeenAt !== undefined) times.push(deletionSeenAt + (cluster.spec.deletion.timeoutSeconds * 1_000) / 2);
+  const { timeoutSeconds } = cluster.spec.deletion;
+  if (deletionSeenAt !== undefined && timeoutSeconds !== undefined)
+    times.push(deletionSeenAt + (timeoutSeconds * 1_000) / 2);
   return times.length > 0 ? new Date(Math.min(...times)).toISOString() : undefined;
 }
 
 /** The timeout starts when the operator first sees the deletion. */
 function isDeletionTimeoutHalfSpent({ now, cluster, deletionSeenAt = now }: ClusterContext): boolean {
   const { timeoutSeconds } = cluster.spec.deletion;
-  return now - deletionSeenAt > (timeoutSeconds * 1_000) / 2;
+  return timeoutSeconds !== undefined && now - deletionSeenAt > (timeoutSeconds * 1_000) / 2;
 }

@@ -41,7 +41,7 @@ export function stopToArchive(context: LedgerContext, because: StopReason): Step
   if (!policy.insistsOnSaving && prefersExistingArchive(context)) {
     return stopWithoutSaving(context, size, "they have lost all state, so no new archive replaces the earlier one");
   }
-  if (!policy.insistsOnSaving && isArchiveClaimUnbindable(context)) {
+  if (!policy.waitsForVolume && isArchiveClaimUnbindable(context)) {
     return stopWithoutSaving(context, size, "there is no StorageClass to provision the archive's volume");
   }
   const unwrittenAcceptance = policy.requiresWrittenEntries ? unwrittenEntriesAcceptance(context) : undefined;
@@ -109,7 +109,7 @@ function stopWithoutSaving(context: LedgerContext, size: number, why: string): S
  */
 export function prepareArchive(context: LedgerContext, operation: StopOperation): Step {
   const size = operation.from;
-  if (!stopPolicy(context).insistsOnSaving && isArchiveClaimUnbindable(context)) {
+  if (!stopPolicy(context).waitsForVolume && isArchiveClaimUnbindable(context)) {
     return stopWithoutSaving(context, size, "there is no StorageClass to provision the archive's volume");
   }
   const work = findSaveJob(context, operation);

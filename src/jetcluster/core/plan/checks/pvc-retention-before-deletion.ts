@@ -9,10 +9,10 @@ import type { Blocker } from "../step/step.ts";
  * deletion timeout may have expired before its first reconcile, so the timeout alone does not end this wait. A PVC is
  * skipped only if the API server has also rejected the write.
  */
-export function claimsReady(context: ClusterContext, isOverdue: boolean): Blocker | undefined {
+export function claimsReady(context: ClusterContext, givesUp: boolean): Blocker | undefined {
   const refused = context.rejectedRequests.map(({ object }) => object);
   const claims = ownedPvcs(context).filter(
-    ({ name }) => !isOverdue || !refused.includes(`PersistentVolumeClaim/${name}`),
+    ({ name }) => !givesUp || !refused.includes(`PersistentVolumeClaim/${name}`),
   );
   return (
     checkRetentionPolicy(context, claims) ?? (hasLedger(context) ? checkArchiveClaimRecord(context, claims) : undefined)

@@ -8,6 +8,7 @@ import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/
 import { nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { observationTime } from "../../model/observation.ts";
+import { isDeletionOverdue, orderlyStopSeconds } from "../../model/spec/deletion-deadline.ts";
 import { claimsReady } from "../checks/pvc-retention-before-deletion.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { done, type Step, waitFor } from "../step/step.ts";
@@ -36,8 +37,8 @@ export function syncFinalizer(context: ClusterContext): Step | undefined {
 }
 
 /**
- * Plans the deletion of a JetCluster. The cluster first stops gracefully, but it is deleted within
- * `deletion.timeoutSeconds` whatever the engine does. If its namespace is being deleted too, it is deleted immediately.
+ * Plans the deletion of a JetCluster. The cluster first stops gracefully, however long that takes, unless the user has
+ * set `deletion.timeoutSeconds`. With `graceful: false`, or if its namespace is being deleted too, it is deleted immediately.
  * @returns undefined if the JetCluster is not being deleted, or while the later rules stop it gracefully
  */
 export function finishDeletion(context: ClusterContext): Step | undefined {
@@ -45,19 +46,17 @@ export function finishDeletion(context: ClusterContext): Step | undefined {
   const { ledger, statefulSet } = context;
   const { metadata, spec } = context.cluster;
   if (!metadata.finalizers?.includes(finalizer)) return done;
-  // The timeout starts when the operator first sees the deletion, because an operator that was down has not tried to
-  // save anything yet.
-  const since = context.deletionSeenAt ?? Date.parse(metadata.deletionTimestamp ?? "");
-  const isOverdue = context.now - since > spec.deletion.timeoutSeconds * 1_000;
+  const isOverdue = isDeletionOverdue(context);
+  const givesUp = isOverdue || !spec.deletion.graceful || context.namespaceTerminating;
   const saved = ledger?.operation?.step === "Halting" ? ledger.archive : undefined;
-  if (!isOverdue && saved) return undefined;
+  if (!givesUp && saved) return undefined;
   const message = explainFinalizerRemoval(context, { isOverdue, saved });
   if (message === undefined) return undefined;
   const unsaved = isOverdue && hasLedger(context) ? recordUnsavedState(context) : undefined;
   if (unsaved) return unsaved;
   // The upload comes first, so that a rejected write to the PVC does not prevent it.
   if (!isOverdue && deletionAwaitsUpload(context)) return undefined;
-  const claimBlocker = context.namespaceTerminating ? undefined : claimsReady(context, isOverdue);
+  const claimBlocker = context.namespaceTerminating ? undefined : claimsReady(context, givesUp);
   if (claimBlocker) return waitFor(claimBlocker);
   const unseen = !statefulSet && finalizerRemovalReason(context, false, isOverdue) === undefined;
   return planFinalizerRemoval(context, { message, unseen });
@@ -140,7 +139,7 @@ function finalizerRemovalReason(
   stopped: boolean,
   isOverdue: boolean,
 ): string | undefined {
-  const { graceful, timeoutSeconds } = cluster.spec.deletion;
+  const { graceful, timeoutSeconds = orderlyStopSeconds } = cluster.spec.deletion;
   if (stopped) return "the cluster has stopped";
   if (!graceful) return "no graceful stop is requested";
   if (namespaceTerminating) return "the namespace is being deleted: no graceful stop is possible";

@@ -49,7 +49,7 @@ export function uploadWhileStopped(context: LedgerContext): Step | undefined {
   return waitFor({
     check: "Archiving",
     observed: "the saved state is being uploaded to the bucket",
-    needed: "the end of the upload, or of spec.deletion.timeoutSeconds",
+    needed: "the end of the upload",
     remedy: "wait: the time depends on the size of the archive and the speed of the bucket",
   });
 }
@@ -68,7 +68,7 @@ export function startUpload(context: LedgerContext): Step | undefined {
 /** A deletion gives the upload one attempt. The caller checks its timeout, which an operator restart would renew. */
 export function deletionAwaitsUpload(context: ClusterContext): boolean {
   const { cluster, ledger, now, deleting } = context;
-  const { graceful, timeoutSeconds } = cluster.spec.deletion;
+  const { graceful, timeoutSeconds = Number.POSITIVE_INFINITY } = cluster.spec.deletion;
   const due = dueUpload(context);
   if (!deleting || !due || !ledger?.stopped || !graceful) return false;
   const since = Math.max(Date.parse(cluster.metadata.deletionTimestamp ?? ""), Date.parse(ledger.stopped.at));

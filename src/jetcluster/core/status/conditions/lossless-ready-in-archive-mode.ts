@@ -231,10 +231,10 @@ function deletionTimeoutWarning(
   { graceful, timeoutSeconds }: JetCluster["spec"]["deletion"],
   seconds: number,
 ): string[] {
-  if (!graceful || seconds < timeoutSeconds) return [];
+  if (!graceful || timeoutSeconds === undefined || seconds < timeoutSeconds) return [];
   return [
     `A deletion waits only ${formatDuration(timeoutSeconds)} for it, and what is not saved by then is lost: ` +
-      "set spec.deletion.timeoutSeconds higher, or suspend the cluster before it is deleted.",
+      "remove spec.deletion.timeoutSeconds, so that it waits for the save.",
   ];
 }
 

@@ -17,7 +17,19 @@ test("a suspension waives nothing", () => {
   expect(Object.values(requirements)).not.toContain(false);
 });
 
-test("a deletion waives everything but the jobs' timeout at once", () => {
+test("a deletion without a timeout waives only what loses nothing", () => {
+  const policy = policyOf({ ...deletedSecondsAgo(90_000), spec: {} });
+  const waived = Object.entries(policy).flatMap(([name, value]) => (value === false ? [name] : []));
+  expect(waived.sort()).toEqual([
+    "allowsRestore",
+    "asksBeforeLosingState",
+    "blocksOnLoss",
+    "finishesRollingUpdate",
+    "insistsOnSaving",
+  ]);
+});
+
+test("a deletion with a timeout waives everything but the jobs' timeout at once", () => {
   const { because, waitsFullJobTimeout, ...requirements } = policyOf(deletedSecondsAgo(300));
   expect([because, waitsFullJobTimeout]).toEqual(["Remove", true]);
   expect(Object.values(requirements)).not.toContain(true);
