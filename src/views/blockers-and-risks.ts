@@ -48,13 +48,15 @@ export function findObstacles(cluster: JetCluster): Obstacle[] {
  */
 export function findRisks({ status }: JetCluster): Condition[] {
   const hasHighQuorum = ({ type }: Condition) => type === "QuorumMet" && status?.quorum?.neededBy !== undefined;
-  return (status?.conditions ?? [])
-    .filter(({ type }) => !progressConditionTypes.includes(type))
-    .filter((condition) =>
-      problemConditionTypes.includes(condition.type)
-        ? asksForBackup(condition)
-        : reportsProblem(condition) || hasHighQuorum(condition),
-    );
+  return (status?.conditions ?? []).filter((condition) => {
+    if (progressConditionTypes.includes(condition.type)) return isUnprotected(condition);
+    if (problemConditionTypes.includes(condition.type)) return asksForBackup(condition);
+    return reportsProblem(condition) || hasHighQuorum(condition);
+  });
+}
+
+function isUnprotected({ type, status, reason }: Condition): boolean {
+  return type === "Ready" && status === "True" && reason === "PolicyNotEnforced";
 }
 
 /** Nothing has failed, but a recovery would return another state than the user expects. */

@@ -13,6 +13,7 @@ import { ensurePvcs } from "../../src/jetcluster/controller/apply/reconcile-pvcs
 import { newDriftCache, revertManualChanges } from "../../src/jetcluster/controller/apply/revert-stateful-set-drift.ts";
 import { createJetClusterController, type JetClusterController } from "../../src/jetcluster/controller/controller.ts";
 import type { Caches } from "../../src/jetcluster/controller/informer-caches.ts";
+import type { PortProbe } from "../../src/jetcluster/controller/network/probe-port.ts";
 import { hashKey } from "../../src/jetcluster/controller/observe/desired-hashes-cache.ts";
 import { createWarningEventSource } from "../../src/jetcluster/controller/observe/read-warning-events.ts";
 import { enqueueOptions, type Urgency } from "../../src/jetcluster/controller/predicates.ts";
@@ -59,6 +60,7 @@ export interface OperatorParts {
   readonly termination: TerminationClient;
   readonly readSplitReport: SplitReportReader;
   readonly postToArchivePod: (path: string) => boolean;
+  readonly probePort?: PortProbe | undefined;
   readonly lag: Lag;
   readonly usage?: Usage | undefined;
   readonly hasSnapshotPatch: boolean;
@@ -179,6 +181,7 @@ export class OperatorProcess {
       },
       events: { record: onEvent, drain: () => Promise.resolve() },
       settings: simulatedOperatorSettings,
+      probePort: this.#parts.probePort,
       isLeader: leads,
       enqueue: (_, options) => this.enqueue(options?.afterMillis ?? queueDelayMillis),
       now,

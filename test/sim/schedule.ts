@@ -8,7 +8,8 @@ const conditionTimeoutMillis = 10 * 60_000;
 
 /** Runs one workload with the given seed and faults, until it ends or an invariant is violated. */
 export async function runSchedule(workload: Workload, options: Omit<WorldOptions, "spec">): Promise<World> {
-  const world = new World({ ...options, spec: workload.spec, without: { ...workload.without, ...options.without } });
+  const { spec, plugin } = workload;
+  const world = new World({ ...options, spec, plugin, without: { ...workload.without, ...options.without } });
   world.startOperator();
   beginStorm(world);
   for (const [index, act] of workload.acts.entries()) {

@@ -1,6 +1,7 @@
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { archiveWorkloads } from "./archive-workloads.ts";
 import { jobWorkloads } from "./job-workloads.ts";
+import type { PluginBehavior } from "./model/network-plugin.ts";
 import { type Omissions, unpatchedMembers } from "./omissions.ts";
 import { maintenanceWindows, stopWorkloads } from "./stop-workloads.ts";
 import {
@@ -42,6 +43,7 @@ import type { World } from "./world.ts";
 export interface Workload {
   readonly name: string;
   readonly spec: JetClusterSpecInput;
+  readonly plugin?: PluginBehavior;
   readonly without?: Omissions;
   readonly acts: readonly UserAction[];
 }

@@ -33,6 +33,7 @@ import { JobController } from "./model/job-controller.ts";
 import type { Job } from "./model/jobs.ts";
 import { Kubelet } from "./model/kubelet.ts";
 import { Network } from "./model/network.ts";
+import { NetworkPlugin, type PluginBehavior } from "./model/network-plugin.ts";
 import type { ProgramMutation } from "./model/program-mutation.ts";
 import { createRandom, type Random } from "./model/random.ts";
 import { createSimSplitReports } from "./model/split-reports.ts";
@@ -72,6 +73,8 @@ export interface WorldOptions extends Coverage {
   readonly fateOf?: (index: number) => WriteOutcome | undefined;
   /** Without it, the heaps are nearly empty. The load is then not sampled, because only autoscaling acts on it. */
   readonly usage?: Usage;
+  /** Without it, the operator does not test the network, as when it runs outside the pod network. */
+  readonly plugin?: PluginBehavior | undefined;
   readonly startJobController?: OperatorParts["startJobController"];
 }
 
@@ -93,6 +96,7 @@ export class World {
   readonly api: ApiServer;
   readonly network = new Network();
   readonly engine: Engine;
+  readonly plugin: NetworkPlugin | undefined;
   readonly kubelet: Kubelet;
   readonly statefulSetController: StatefulSetController;
   readonly cronJobController: CronJobController;
@@ -204,6 +208,7 @@ export class World {
       (task, volume) => new ArchiveProgram(task, volume, this.#programParts()),
       (claimUid) => this.volumeOf(claimUid),
     );
+    this.plugin = options.plugin && new NetworkPlugin(this, options.plugin);
     this.truth = new GroundTruth(this);
     this.archiveTruth = new ArchiveTruth(this);
     this.engine.onJobStart = (job, subcluster) => this.#tell((each) => each.started?.(this, job, subcluster));
@@ -310,6 +315,7 @@ export class World {
       markers: createSimMarkers(this.engine, this.engineFaults),
       readSplitReport: createSimSplitReports(this.engine),
       termination: createSimTermination(this.engine, this.engineFaults),
+      probePort: this.plugin?.probe,
       lag,
       usage: this.options.usage,
       hasSnapshotPatch: this.engine.options.hasSnapshotPatch,

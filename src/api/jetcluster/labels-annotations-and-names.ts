@@ -26,6 +26,8 @@ export const label = {
   version: "app.kubernetes.io/version",
   /** On archive pods. They must not have the `cluster` label, which selects members. */
   archiveOf: `${group}/archive-of`,
+  /** On the pod that tests the network while a new cluster is held. */
+  networkTestOf: `${group}/network-test-of`,
   /** On nodes. Kubernetes 1.35 and later copies it to pods; on earlier versions the operator does. */
   zone: "topology.kubernetes.io/zone",
 } as const;
@@ -123,6 +125,8 @@ export const childNames = (name: string) => ({
   /** `kubectl jet` creates it to restore one map or job. Its name is a lock too. */
   partialRestoreJob: `${name}-restore`,
   backupCronJob: `${name}-backup`,
+  /** A Job and its NetworkPolicy. */
+  networkTest: `${name}-network`,
 });
 
 /** A member's Service for `externalAccess`. The pod name alone could collide with the name of another JetCluster. */

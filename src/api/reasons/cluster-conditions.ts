@@ -6,7 +6,7 @@ export const conditionTypes = {
   Ready: {
     meaning:
       "All members are connected, all partition backups are in place, and no change is in progress or blocked. Its " +
-      "reason is `StatePartlyLost` while a loss is unacknowledged.",
+      "reason is `StatePartlyLost` while a loss is unacknowledged, and `PolicyNotEnforced` if the members are unprotected.",
   },
   Reconciling: { meaning: "The operator is working toward the spec." },
   Stalled: {

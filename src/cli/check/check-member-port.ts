@@ -4,6 +4,12 @@ import type { V1LabelSelector, V1NetworkPolicy, V1Pod } from "@kubernetes/client
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { childNames, label, port } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { podAdmission } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
+import {
+  admittingPolicies,
+  isInAmbientMesh,
+  type LivePolicy,
+  selects,
+} from "../../jetcluster/core/model/network/policy-evidence.ts";
 import { ForbiddenError } from "../../kube/errors.ts";
 import { type KubeObject, resources } from "../../kube/resource-types.ts";
 import type { Session } from "../api-server-session.ts";
@@ -15,8 +21,6 @@ export interface ProbeOptions {
   readonly namespace: string;
   readonly timeoutMillis: number;
 }
-
-type Labels = ProbeIdentity["labels"];
 
 const tryElsewhere = "Select another namespace with --from-namespace.";
 
@@ -95,33 +99,17 @@ async function chooseIdentity({ client }: Session, cluster: JetCluster, namespac
   return { namespace, labels };
 }
 
-function selects({ matchLabels = {}, matchExpressions = [] }: V1LabelSelector = {}, labels: Labels = {}): boolean {
-  return (
-    Object.entries(matchLabels).every(([key, value]) => labels[key] === value) &&
-    matchExpressions.every(({ key, operator, values = [] }) => {
-      const matches = operator.endsWith("In")
-        ? values.some((value) => value === labels[key])
-        : Object.hasOwn(labels, key);
-      return matches !== operator.includes("Not");
-    })
-  );
-}
-
-function isInMesh({ metadata, spec }: V1Pod): boolean {
+function isInMesh(pod: V1Pod): boolean {
+  const { spec } = pod;
   const containers = [...(spec?.initContainers ?? []), ...(spec?.containers ?? [])];
   const hasSidecar = containers.some(({ name }) => name === "istio-proxy" || name === "linkerd-proxy");
-  return hasSidecar || metadata?.annotations?.["ambient.istio.io/redirection"] === "enabled";
+  return hasSidecar || isInAmbientMesh(pod);
 }
 
 /** Returns the names of the NetworkPolicies that admit any traffic to one of the members. */
 async function listAdmittingPolicies({ client, namespace }: Session, members: readonly V1Pod[]): Promise<string[]> {
-  const { items } = await client.list<V1NetworkPolicy>(resources.networkPolicies, { namespace });
-  return items
-    .filter(
-      ({ spec }) =>
-        spec?.ingress?.length && members.some(({ metadata }) => selects(spec.podSelector, metadata?.labels)),
-    )
-    .map(({ metadata }) => metadata?.name ?? "");
+  const { items } = await client.list<LivePolicy>(resources.networkPolicies, { namespace });
+  return admittingPolicies(items, members).map(({ metadata }) => metadata?.name ?? "");
 }
 
 async function explainOpenPort(session: Session, cluster: JetCluster, members: readonly V1Pod[]): Promise<string> {

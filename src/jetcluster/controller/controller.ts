@@ -28,6 +28,8 @@ import { createMarkerSource } from "./loss/check-partition-markers.ts";
 import { createTerminationSource } from "./loss/instruct-deleted-members.ts";
 import { createMemorySource } from "./memory/memory-source.ts";
 import { readLimitedResources } from "./memory/read-limit-ranges.ts";
+import { createNetworkSource, type NetworkSource } from "./network/network-source.ts";
+import type { PortProbe } from "./network/probe-port.ts";
 import { createSnapshotSource } from "./observe/check-snapshot-completeness.ts";
 import { createJobSource } from "./observe/list-and-cache-jet-jobs.ts";
 import { createStateSizeSource } from "./observe/measure-state-size.ts";
@@ -46,6 +48,8 @@ export interface JetClusterControllerDependencies
   readonly caches: Caches;
   readonly jetJobs?: ObserverDependencies["jetJobs"];
   readonly engine: EngineClients;
+  /** Undefined if connections from this process say nothing about NetworkPolicies. */
+  readonly probePort?: PortProbe | undefined;
   readonly isLeader: () => boolean;
   readonly enqueue: Controller["enqueue"];
   /** Returns milliseconds since the epoch. */
@@ -126,6 +130,15 @@ export function createJetClusterController(deps: JetClusterControllerDependencie
   };
 }
 
+function buildNetworkSource(deps: JetClusterControllerDependencies): NetworkSource | undefined {
+  const { client, caches, settings, probePort: probe, clock, logger } = deps;
+  const onError = (key: string, error: unknown) => logger?.warn("testing the network failed", { key, error });
+  const elapsed = () => clock.monotonic();
+  return (
+    probe && createNetworkSource({ client, caches, settings, probe, elapsed, onError }, (key) => deps.enqueue(key))
+  );
+}
+
 function buildObserver(deps: JetClusterControllerDependencies): Observer {
   const { client, caches, engine, settings, enqueue, now } = deps;
   const elapsed = () => deps.clock.monotonic();
@@ -164,6 +177,7 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
       onChange: (key, change) => enqueue(key, change ? enqueueOptions.Next : enqueueOptions.Soon),
       onError: (key, error) => deps.logger?.error("measuring the heaps failed", { key, error }),
     }),
+    network: buildNetworkSource(deps),
     withoutArchiveImage: settings.archiveImage === undefined,
     hashes: (cluster, desiredEngine, files) => desiredHashes(settings, cluster, desiredEngine, files),
     now,

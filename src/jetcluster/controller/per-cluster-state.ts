@@ -20,6 +20,7 @@ import type { MarkerState } from "./loss/check-partition-markers.ts";
 import type { TerminationState } from "./loss/instruct-deleted-members.ts";
 import type { MemoryRequest } from "./memory/memory-request.ts";
 import type { MemoryState } from "./memory/memory-source.ts";
+import type { NetworkState } from "./network/network-source.ts";
 import type { HashState } from "./observe/desired-hashes-cache.ts";
 import type { JobState } from "./observe/list-and-cache-jet-jobs.ts";
 import type { StateSizeRequest, StateSizeState } from "./observe/measure-state-size.ts";
@@ -39,6 +40,7 @@ export interface PerClusterState
     TerminationState,
     LoadSamplingState,
     MemoryState,
+    NetworkState,
     ProgressState,
     StandbyRestoreState,
     WarningEventState,

@@ -19,6 +19,7 @@ import { createClusterMetrics } from "../metrics/cluster-metrics.ts";
 import { clusterFacts } from "../metrics/metric-values-from-status.ts";
 import { createJetClusterController, type JetClusterController } from "./controller.ts";
 import { allCaches, type Caches, createCaches } from "./informer-caches.ts";
+import { createPortProbe, isInPodNetwork } from "./network/probe-port.ts";
 import { settingsFrom } from "./operator-settings.ts";
 import { enqueueOptions } from "./predicates.ts";
 import type { ReconcilerDependencies } from "./reconcile-context.ts";
@@ -48,6 +49,7 @@ function create(context: ControllerContext): ManagedController {
     logger,
     enqueue,
     engine: engineClients(),
+    probePort: isInPodNetwork(context.config.pod.name) ? createPortProbe() : undefined,
     settings: settingsFrom(context.config),
     now: Date.now,
     clock: systemClock,

@@ -8,6 +8,7 @@ import { inMaintenanceWindow } from "./in-maintenance-window.ts";
 import type { Invariant } from "./invariant.ts";
 import { jobQuorumIsMajority } from "./job-quorum-is-majority.ts";
 import { waitsForMerge } from "./merges.ts";
+import { networkInvariants } from "./network-policy.ts";
 import { noLossCausedByOperator } from "./no-loss-by-operator.ts";
 import { oneAtATime } from "./one-at-a-time.ts";
 import { oneMajority } from "./one-majority.ts";
@@ -56,5 +57,6 @@ export const invariants: readonly Invariant[] = [
   ...contentInvariants,
   ...automaticRestoreInvariants,
   ...terminationInvariants,
+  ...networkInvariants,
   upgradeAccepted,
 ];

@@ -40,9 +40,10 @@ export function isArchivePod({ metadata }: StoredObject): boolean {
   return metadata.labels?.[label.archiveOf] !== undefined;
 }
 
-/** False for the pods of archive Jobs and of JetJob helpers. */
+/** False for the pods of archive Jobs, of JetJob helpers and of the network test. */
 export function isMemberPod(pod: StoredObject): boolean {
-  return !isArchivePod(pod) && pod.metadata.labels?.[jobLabel.job] === undefined;
+  const { labels } = pod.metadata;
+  return !isArchivePod(pod) && labels?.[jobLabel.job] === undefined && labels?.[label.networkTestOf] === undefined;
 }
 
 type NewProgram = (task: Task | DownloadTask | RestoreOneTask, volume: ArchiveVolume) => ArchiveProgram;

@@ -13,6 +13,7 @@ const ownedResources: readonly Resource[] = [
   resources.services,
   resources.podDisruptionBudgets,
   resources.configMaps,
+  resources.networkPolicies,
 ];
 
 /**

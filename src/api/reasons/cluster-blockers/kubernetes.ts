@@ -70,6 +70,19 @@ export const kubernetesReasons = {
     meaning: "A pod is missing, starting or failing.",
     advice: "Fix the error in the message. See [PodsNotReady](#podsnotready).",
   },
+  PolicyNotEnforced: {
+    resolution: "NeedsUser",
+    meaning:
+      "The network ignores the cluster's NetworkPolicy, so any pod can read the data and run code on the members. " +
+      "A new cluster is held. One that has run before stays `Ready`, with this reason.",
+    advice:
+      "[Turn on the enforcement](platforms.md), or set `spec.network.policy` to `None` to run unprotected. See [Security](security.md#if-the-network-ignores-policies).",
+  },
+  PolicyUnchecked: {
+    resolution: "Transient",
+    meaning: "The operator is testing whether the network enforces the NetworkPolicy of a new cluster.",
+    advice: "Wait. The test takes a few seconds, and at most about a minute.",
+  },
   StatefulSetDeleting: {
     resolution: "Transient",
     meaning: "The StatefulSet is being deleted. The operator recreates it with the same size.",

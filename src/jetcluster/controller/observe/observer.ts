@@ -24,6 +24,7 @@ import type { MarkerSource } from "../loss/check-partition-markers.ts";
 import type { TerminationSource } from "../loss/instruct-deleted-members.ts";
 import { memoryRequest } from "../memory/memory-request.ts";
 import type { MemorySource } from "../memory/memory-source.ts";
+import type { NetworkSource } from "../network/network-source.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
 import { checkDeletedMembers, type DeletedMemberClients } from "../restore/check-deleted-members.ts";
 import { isUpToDate, mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
@@ -71,6 +72,7 @@ export interface ObserverDependencies extends CacheReaderDependencies {
   readonly termination: TerminationSource;
   readonly load: LoadSource;
   readonly memory: MemorySource;
+  readonly network: NetworkSource | undefined;
 }
 
 export function createObserver(deps: ObserverDependencies): Observer {
@@ -88,6 +90,7 @@ export function createObserver(deps: ObserverDependencies): Observer {
       // The state size source refreshes when due and triggers a reconcile itself if the size changes.
       deps.stateSize.observe(state, request);
       if (state.memoryRequest) deps.memory.observe(state, state.memoryRequest);
+      deps.network?.refresh(state);
       return state.hasListedJobs ? deps.jobs.isUnchanged(state, signal) : true;
     },
     millisUntilEventRead: (state) => deps.warningEvents.millisUntilRead(state),
@@ -117,6 +120,7 @@ function queriedFacts(observation: Observation) {
     load: observation.load,
     cpu: observation.cpu,
     memory: observation.memory,
+    network: observation.network,
   };
 }
 
@@ -165,7 +169,8 @@ async function observeCluster(
     deletedMembers,
     limitedResources,
   };
-  return { ...observation, heldPods: await deps.termination.observe(state, observation, signal) };
+  const network = await deps.network?.observe(state, observation, signal);
+  return { ...observation, network, heldPods: await deps.termination.observe(state, observation, signal) };
 }
 
 function mayGetDefaultResources({ statefulSet, cluster }: CachedObservation): boolean {

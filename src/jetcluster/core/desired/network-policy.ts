@@ -22,12 +22,12 @@ export interface NetworkPolicy extends Pick<V1NetworkPolicy, "apiVersion" | "kin
 }
 
 /** Kubernetes sets this label on every namespace. */
-const namespaceNameLabel = "kubernetes.io/metadata.name";
+export const namespaceNameLabel = "kubernetes.io/metadata.name";
 
 /**
  * In Istio's ambient mesh, every connection reaches a pod through this port. Outside the mesh, nothing listens on it.
  */
-const ambientMeshPort: V1NetworkPolicyPort = { protocol: "TCP", port: 15_008 };
+export const ambientMeshPort: V1NetworkPolicyPort = { protocol: "TCP", port: 15_008 };
 
 /**
  * Builds the NetworkPolicy that restricts who may connect to members. It is essential, because the engine only checks
@@ -97,7 +97,7 @@ function jetJobHelpers({ cluster: { metadata, spec } }: DesiredContext): V1Netwo
   return spec.jobs.allowJetJobs ? [{ podSelector: { matchLabels: { [jobLabel.helperOf]: metadata.name } } }] : [];
 }
 
-function operatorPods({ operator }: DesiredContext): V1NetworkPolicyPeer {
+export function operatorPods({ operator }: DesiredContext): V1NetworkPolicyPeer {
   return {
     namespaceSelector: { matchLabels: { [namespaceNameLabel]: operator.namespace } },
     podSelector: { matchLabels: { ...operator.podLabels } },

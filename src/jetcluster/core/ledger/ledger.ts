@@ -134,6 +134,11 @@ export const ledgerSchema = z.object({
   jobsOnHold: z.array(z.string()).optional(),
   /** When a restore found that clients may have written during the start. It is kept until a start has finished. */
   restoreDisturbedAt: z.string().optional(),
+  /**
+   * Set until the first formation or start of a new JetCluster has finished. `Failed` holds the stopped cluster, because
+   * the network ignored its NetworkPolicy.
+   */
+  networkTest: z.enum(["Due", "Failed"]).optional(),
   migration: migrationStatus.optional(),
   /** The last restore that went back in time. A start from the archive of the preceding stop does not count. */
   restored: restoredSchema.optional(),

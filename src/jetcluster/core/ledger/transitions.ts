@@ -106,6 +106,7 @@ export function finishOperation(ledger: Ledger, size: number, at: string, messag
     rolloutInterrupted,
     deferredReplicas: _,
     restoreDisturbedAt: __,
+    networkTest: ___,
     ...rest
   } = withNextEpoch(ledger);
   const ended = currentOperation(ledger);

@@ -13,6 +13,7 @@ import type { MarkerFacts } from "./loss/partition-marker-facts.ts";
 import type { DeletedMemberFacts } from "./membership/deleted-member-facts.ts";
 import type { MemberFacts } from "./membership/member-facts.ts";
 import type { MemoryFacts } from "./memory/memory-facts.ts";
+import type { NetworkVerdict } from "./network/policy-evidence.ts";
 import type { PodFacts, PreviousPod } from "./pods/pod-facts.ts";
 import type { ConfigFacts, SharedSettingChange } from "./spec/config-facts.ts";
 import type { Engine } from "./spec/engine-capabilities.ts";
@@ -43,6 +44,8 @@ export interface Observation {
   readonly memory?: MemoryFacts | undefined;
   /** The state of the partition markers. Undefined until the current members have been connected and safe. */
   readonly markers?: MarkerFacts | undefined;
+  /** Whether the network enforces the NetworkPolicy. Undefined if this operator cannot test that. */
+  readonly network?: NetworkVerdict | undefined;
   /** The UIDs of the terminating pods whose members wait for a save. */
   readonly heldPods?: readonly string[] | undefined;
   /** The recent load of the jobs. Undefined without load signals. */

@@ -29,6 +29,7 @@ import { deleteUnwantedImageCheck } from "./lifecycle/check-new-image.ts";
 import { postponeChange } from "./lifecycle/choose-restart-or-rolling-update.ts";
 import { finishDeletion, syncFinalizer } from "./lifecycle/deletion.ts";
 import { endUnneededAcceptance } from "./lifecycle/end-eviction-acceptance.ts";
+import { holdOnOpenNetwork, testNetworkOfNewMembers, withNetworkTest } from "./lifecycle/hold-on-open-network.ts";
 import { startUpload, trackUpload, uploadWhileStopped } from "./lifecycle/keep-bucket-current.ts";
 import { overrideClusterState } from "./lifecycle/override-cluster-state.ts";
 import { recordMemoryRisk } from "./lifecycle/record-memory-risk.ts";
@@ -62,7 +63,7 @@ const rules: readonly Rule[] = [
   unlessDeleting(requires(statefulSetNotDeleting)),
   unlessDeleting(syncFinalizer),
   // Create the StatefulSet and the ledger, which all later rules need.
-  withDefaultResourcesRecorded(bootstrap),
+  withNetworkTest(withDefaultResourcesRecorded(bootstrap)),
   withDefaultResourcesRecorded(recoverLedger),
   withRepair([
     // These rules record facts. They come before the operations, which may wait for hours.
@@ -92,10 +93,12 @@ const rules: readonly Rule[] = [
     followRecommendation,
     // Continue the operation in progress, or handle a stopped cluster.
     overrideClusterState,
+    testNetworkOfNewMembers,
     continueOperation,
     selectBackup,
     searchForNewerCopy,
     uploadWhileStopped,
+    holdOnOpenNetwork,
     startIfStopped,
     // No operation is in progress. First handle problems and the user's decisions.
     identifyCluster,

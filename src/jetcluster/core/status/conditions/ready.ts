@@ -2,6 +2,7 @@ import type { ConditionReason } from "../../../../api/reasons/cluster-conditions
 import { isLedgerIdle } from "../../ledger/ledger.ts";
 import { totalLoss } from "../../ledger/loss-record.ts";
 import type { OperationKind } from "../../ledger/operation.ts";
+import { policyNotEnforced } from "../../messages/describe-open-network.ts";
 import { isUpload } from "../../model/archive/find-archive-job.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
@@ -81,6 +82,11 @@ function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult
     const message = `All members are connected, but ${loss.observed}. See the condition StateLost.`;
     return { type, status: "True", reason: loss.check, message };
   }
+  if (isNetworkOpen(assessment)) {
+    const { observed, remedy } = policyNotEnforced(assessment.context);
+    const message = `All members are connected, but ${observed}. ${capitalizeSentence(remedy)}.`;
+    return { type, status: "True", reason: "PolicyNotEnforced", message };
+  }
   return {
     type,
     status: "True",
@@ -88,6 +94,13 @@ function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult
     message:
       size === 1 ? "The only member is ready." : `All ${size} members are connected, and all backups are in place.`,
   };
+}
+
+/** A new operator process keeps the report until its own test has ended. */
+function isNetworkOpen({ context: { network }, cluster }: Assessment): boolean {
+  return (
+    network === "Open" || (network === "Testing" && previousCondition(cluster, type)?.reason === "PolicyNotEnforced")
+  );
 }
 
 function aboutToAct({ message }: Pick<Extract<Step, { kind: "effect" }>, "message">): ConditionResult {

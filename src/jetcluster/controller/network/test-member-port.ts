@@ -1,0 +1,119 @@
+/**
+ * Tests in the background whether a member's metrics port answers the operator, which the cluster's NetworkPolicy does
+ * not admit there (docs/decisions/0127).
+ */
+
+import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
+import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { splitKey } from "../../../kube/resource-types.ts";
+import type { NetworkVerdict } from "../../core/model/network/policy-evidence.ts";
+import type { Observation } from "../../core/model/observation.ts";
+import { observedLedger } from "../../core/model/observed-ledger.ts";
+import { memberAddress } from "../../core/model/pods/ip-families.ts";
+import type { WorkOwner } from "../observe/background-work-abort-signal.ts";
+import { isAnswerUnexplained, type NetworkTestDependencies } from "./probe-port.ts";
+
+/** Some plugins apply a policy several seconds after a pod has started, so a single answer is no evidence. */
+const confirmationMillis = 30_000;
+
+const retestMillis: Record<NetworkVerdict, number> = {
+  Testing: 2_000,
+  Open: 120_000,
+  Closed: 600_000,
+  Inconclusive: 600_000,
+};
+
+export interface MemberPortState extends WorkOwner {
+  /** Whether the last reconcile needs any verdict, and not only that the network is open. */
+  awaitsNetworkVerdict?: boolean;
+  memberPortTest?: MemberPortTest | undefined;
+}
+
+interface MemberPortTest {
+  readonly pod: string;
+  readonly podUid: string;
+  readonly port: number;
+  readonly policy: string;
+  verdict: NetworkVerdict;
+  /** Infinite while a probe runs. */
+  dueAt: number;
+  answeredSince?: number | undefined;
+  hasMissedAnswer?: boolean;
+}
+
+export interface MemberPortTester {
+  /** Returns the current verdict, and starts a probe if one is due. */
+  observe(state: MemberPortState, observation: Observation): NetworkVerdict;
+  /** Starts a probe if one is due between two reconciles. */
+  refresh(state: MemberPortState): void;
+}
+
+interface Dependencies extends NetworkTestDependencies {
+  readonly onChange: (key: string) => void;
+}
+
+export function createMemberPortTester(deps: Dependencies): MemberPortTester {
+  const refresh = (state: MemberPortState) => {
+    const test = state.memberPortTest;
+    if (test && deps.elapsed() >= test.dueAt) void runProbe(deps, state, test);
+  };
+  return {
+    refresh,
+    observe(state, observation) {
+      const isReported = findCondition(observation.cluster, "Ready")?.reason === "PolicyNotEnforced";
+      state.awaitsNetworkVerdict = isReported || observedLedger(observation)?.networkTest !== undefined;
+      state.memberPortTest = currentTest(state.memberPortTest, observation);
+      refresh(state);
+      return state.memberPortTest?.verdict ?? "Inconclusive";
+    },
+  };
+}
+
+/** A verdict belongs to one member that answers on its own port, because the silence of any other proves nothing. */
+function currentTest(before: MemberPortTest | undefined, observation: Observation): MemberPortTest | undefined {
+  const { metadata, spec } = observation.cluster;
+  const answering = spec.network.policy === "None" ? [] : observation.members.filter(({ known }) => known);
+  if (answering.some(({ podUid }) => podUid === before?.podUid)) return before;
+  const [member] = answering;
+  if (!member) return undefined;
+  return {
+    pod: member.pod,
+    podUid: member.podUid,
+    port: spec.monitoring.engineMetricsPort,
+    policy: childNames(metadata.name).networkPolicy,
+    verdict: "Testing",
+    dueAt: Number.NEGATIVE_INFINITY,
+  };
+}
+
+async function runProbe(deps: Dependencies, state: MemberPortState, test: MemberPortTest): Promise<void> {
+  const before = test.verdict;
+  test.dueAt = Number.POSITIVE_INFINITY;
+  test.verdict = await judge(deps, state, test).catch((error: unknown) => {
+    deps.onError(state.key, error);
+    const mayRetry = deps.elapsed() - (test.answeredSince ?? 0) < 2 * confirmationMillis;
+    return mayRetry || before === "Open" ? before : "Inconclusive";
+  });
+  test.dueAt = deps.elapsed() + (test.hasMissedAnswer ? 0 : retestMillis[test.verdict]);
+  const matters = state.awaitsNetworkVerdict || test.verdict === "Open";
+  if (test.verdict !== before && matters && !state.lifetime.aborted) deps.onChange(state.key);
+}
+
+async function judge(deps: Dependencies, state: MemberPortState, test: MemberPortTest): Promise<NetworkVerdict> {
+  const pod = deps.caches.pods.get(splitKey(state.key)[0], test.pod);
+  const host = pod && memberAddress(pod);
+  if (!pod || host === undefined) return "Inconclusive";
+  if ((await deps.probe({ host, port: test.port }, state.lifetime)) === "NoAnswer") {
+    // A member that has answered may only be busy, so it gets a second chance.
+    test.hasMissedAnswer = test.answeredSince !== undefined && !test.hasMissedAnswer;
+    if (test.hasMissedAnswer) return test.verdict;
+    test.answeredSince = undefined;
+    return "Closed";
+  }
+  test.hasMissedAnswer = false;
+  test.answeredSince ??= deps.elapsed();
+  const isConfirmed = deps.elapsed() - test.answeredSince >= confirmationMillis;
+  if (await isAnswerUnexplained(deps, { ...test, pod }, state.lifetime)) return isConfirmed ? "Open" : "Testing";
+  test.answeredSince = undefined;
+  return "Inconclusive";
+}

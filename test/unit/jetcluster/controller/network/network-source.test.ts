@@ -1,0 +1,77 @@
+/** The cases that the simulation lacks, because it has one cluster and no policies of the user. */
+
+import { setImmediate } from "node:timers/promises";
+import { expect, test } from "vitest";
+import {
+  createNetworkSource,
+  type NetworkState,
+} from "../../../../../src/jetcluster/controller/network/network-source.ts";
+import type { NetworkTestDependencies } from "../../../../../src/jetcluster/controller/network/probe-port.ts";
+import type { LivePolicy } from "../../../../../src/jetcluster/core/model/network/policy-evidence.ts";
+import type { Observation } from "../../../../../src/jetcluster/core/model/observation.ts";
+import type { KubeClient } from "../../../../../src/kube/client/client.ts";
+import { simulatedOperatorSettings as settings } from "../../../../sim/operator.ts";
+import { formedLedger, observe } from "../../core/observation-fixture.ts";
+
+const { signal } = new AbortController();
+
+/** Every port answers. */
+function openNetwork(listPolicies: () => readonly LivePolicy[] = () => []) {
+  const clock = { now: 0 };
+  const createdJobs: string[] = [];
+  const client = {
+    list: async () => ({ items: listPolicies() }),
+    create: async ({ name }: { name: string }) => ({ metadata: { name, uid: `${createdJobs.push(name)}` } }),
+    apply: async () => ({}),
+  } as unknown as KubeClient;
+  const pod = { metadata: { name: "orders-0" }, status: { podIP: "10.0.0.1" } };
+  const caches: NetworkTestDependencies["caches"] = {
+    pods: { get: () => pod, ownedBy: () => [] },
+    jobs: { get: () => undefined },
+    networkPolicies: { get: (_, name) => ({ metadata: { name } }) },
+  };
+  const deps = { client, caches, settings, elapsed: () => clock.now, onError: () => {} };
+  const source = createNetworkSource({ ...deps, probe: async () => "Answered" }, () => {});
+  const state: NetworkState = { key: "shop/orders", lifetime: signal };
+  const verdictAt = async (seconds: number, observation: Observation = observe({ size: 3 })) => {
+    clock.now = seconds * 1_000;
+    await source.observe(state, observation, signal);
+    await setImmediate();
+    return source.observe(state, observation, signal);
+  };
+  return { source, createdJobs, verdictAt };
+}
+
+test("an answer is evidence after 30 seconds", async () => {
+  const { verdictAt } = openNetwork();
+  expect([await verdictAt(0), await verdictAt(28), await verdictAt(30)]).toEqual(["Testing", "Testing", "Open"]);
+});
+
+test("a policy that admits the operator ends the test at the first answer", async () => {
+  expect(await openNetwork(() => [{ spec: { ingress: [{}] } }]).verdictAt(0)).toBe("Inconclusive");
+});
+
+test("the test ends after a minute if the policies cannot be listed", async () => {
+  const { verdictAt } = openNetwork(() => {
+    throw new Error("forbidden");
+  });
+  expect([await verdictAt(0), await verdictAt(40), await verdictAt(60)]).toEqual([
+    "Testing",
+    "Testing",
+    "Inconclusive",
+  ]);
+});
+
+test("a cluster without a policy is not tested", async () => {
+  const observation = observe({ size: 3, spec: { network: { policy: "None" } } });
+  expect(await openNetwork().verdictAt(0, observation)).toBe("Inconclusive");
+});
+
+test("1,000 held clusters create one test pod", async () => {
+  const { source, createdJobs } = openNetwork();
+  const stopped = { lossless: false, at: "2026-01-01T11:00:00.000Z" };
+  const held = observe({ size: 0, spec: { replicas: 3 }, ledger: formedLedger(3, { networkTest: "Failed", stopped }) });
+  for (let index = 0; index < 1_000; index += 1)
+    expect(await source.observe({ key: `shop-${index}/orders`, lifetime: signal }, held, signal)).toBe("Testing");
+  expect(createdJobs).toHaveLength(1);
+});
