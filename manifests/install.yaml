@@ -1489,7 +1489,6 @@ spec:
                   description: What happens when the JetCluster is deleted.
                   default:
                     graceful: true
-                    timeoutSeconds: 600
                   properties:
                     graceful:
                       type: boolean
@@ -1497,8 +1496,7 @@ spec:
                       default: true
                     timeoutSeconds:
                       type: integer
-                      description: Time limit for the graceful stop. When it expires, the cluster is deleted even if its state has not been saved.
-                      default: 600
+                      description: Time limit for the graceful stop. When it expires, the cluster is deleted even if its state has not been saved. If unset, a deletion waits until the state is saved. If you set it during a deletion, the time counts from then.
                       minimum: 1
                       maximum: 86400
                       format: int32
