@@ -13,7 +13,7 @@ export const journalKind = "event journal";
 
 const namePrefix = "__jet.operator.journal.";
 
-/** The manifest has no kind for journals, so they are told from the job records by their names. */
+/** The manifest has no kind for journals, so their names distinguish them from the job records. */
 export function archivedJournal(map: string): Pick<ArchivedMap, "name" | "kind"> {
   return { name: `${namePrefix}${map}`, kind: "records" };
 }

@@ -11,7 +11,7 @@ import type { Release } from "../support/operator/operator-release.ts";
 
 const namespace = "jet-e2e-ignored-policies";
 const cluster = testedCluster(namespace, "orders");
-const patience = { timeout: 120_000, interval: 1_000 };
+const polling = { timeout: 120_000, interval: 1_000 };
 
 let operator: Release;
 
@@ -39,7 +39,7 @@ test("the cluster is held without members, and the status has the remedy", async
   expect(condition(held, "Stalled")).toMatchObject({ status: "True", reason: "PolicyNotEnforced" });
   expect(condition(held, "Ready")?.message).toContain(`--patch='{"spec":{"network":{"policy":"None"}}}'`);
   expect(held.status?.clusterId).toBeUndefined();
-  await expect.poll(async () => (await podPhases()).trim(), patience).toBe("orders-network-Running");
+  await expect.poll(async () => (await podPhases()).trim(), polling).toBe("orders-network-Running");
 });
 
 test("it starts by itself once the policy is enforced, and leaves nothing of the test behind", async () => {
@@ -48,6 +48,6 @@ test("it starts by itself once the policy is enforced, and leaves nothing of the
   const ready = await cluster.ready(1);
   expect([condition(ready, "Ready")?.reason, condition(ready, "StateLost")?.status]).toEqual(["Ready", "False"]);
   await expect
-    .poll(() => cluster.kubectl("get", "jobs,pods,networkpolicies", "-o=name"), patience)
+    .poll(() => cluster.kubectl("get", "jobs,pods,networkpolicies", "-o=name"), polling)
     .not.toContain("orders-network");
 });

@@ -14,8 +14,8 @@ const noDataOnOpenNetwork: Invariant = {
   committed({ plugin }, commit) {
     if (plugin?.behavior !== "ignores" || plugin.wasSafeOrAccepted) return undefined;
     const [before, after] = ledgersOf(commit);
-    const goesOn = !after?.operation || after.operation.step === "Loading";
-    return before?.operation?.step === "Joining" && goesOn ? "the members are put to use" : undefined;
+    const continues = !after?.operation || after.operation.step === "Loading";
+    return before?.operation?.step === "Joining" && continues ? "the members are put to use" : undefined;
   },
 };
 

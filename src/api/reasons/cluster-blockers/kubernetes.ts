@@ -76,7 +76,8 @@ export const kubernetesReasons = {
       "The network ignores the cluster's NetworkPolicy, so any pod can read the data and run code on the members. " +
       "A new cluster is held. One that has run before stays `Ready`, with this reason.",
     advice:
-      "[Turn on the enforcement](platforms.md), or set `spec.network.policy` to `None` to run unprotected. See [Security](security.md#if-the-network-ignores-policies).",
+      "[Turn on the enforcement](platforms.md), or set `spec.network.policy` to `None` to run unprotected. " +
+      "See [Security](security.md#if-the-network-ignores-policies).",
   },
   PolicyUnchecked: {
     resolution: "Transient",

@@ -96,7 +96,8 @@ export const memberReasons = {
     meaning:
       "`spec.version` is newer than the engines that the operator was tested with. No member has been stopped for it.",
     advice:
-      "Use a tested version, or upgrade the operator. To run it [without the operator's patches](limits.md#untested-engine-versions), set `spec.allowUntestedVersion`.",
+      "Use a tested version, or upgrade the operator. To run it [without the operator's patches](limits.md#untested-engine-versions), " +
+      "set `spec.allowUntestedVersion`.",
   },
   ViewsDiffer: {
     resolution: "Transient",
