@@ -10,8 +10,9 @@ import { type NetworkPolicy, operatorPods } from "./network-policy.ts";
 /** Every network must let the operator reach the open port, because archive pods use it too. */
 export const testPodPorts = { closed: 8082, open: port.archiveHealth } as const;
 
-const answerOnPorts =
-  'for (const port of process.argv.slice(1)) require("node:http").createServer((_, reply) => reply.end()).listen(+port)';
+const answerOnPorts = Object.values(testPodPorts)
+  .map((each) => `require("node:http").createServer((_, reply) => reply.end()).listen(${each});`)
+  .join(" ");
 
 /** The operator replaces the Job long before. This only ends the pod if no operator runs. */
 const deadlineSeconds = 1_800;
@@ -29,7 +30,7 @@ export function networkTestJob(context: DesiredContext): V1Job {
   const containers = (spec?.containers ?? []).map((container) => ({
     ...container,
     command: ["node", "--eval", answerOnPorts],
-    args: Object.values(testPodPorts).map(String),
+    args: [],
     volumeMounts: [],
   }));
   const name = childNames(context.cluster.metadata.name).networkTest;

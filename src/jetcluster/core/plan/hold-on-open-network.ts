@@ -3,17 +3,17 @@
  * hold is an ordinary stop, after which the start waits.
  */
 
-import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { enterHalting } from "../../ledger/stop-transitions.ts";
-import { withNextEpoch } from "../../ledger/transition-helpers.ts";
-import { describeOpenNetwork, policyNotEnforced } from "../../messages/describe-open-network.ts";
-import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
-import { observationTime } from "../../model/observation.ts";
-import { recoverState } from "../../model/reconstruct-lost-ledger.ts";
-import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
-import type { Rule } from "../rule-combinators.ts";
-import { planEffect } from "../step/build-effect-step.ts";
-import { blocked, type Step, waitFor } from "../step/step.ts";
+import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { enterHalting } from "../ledger/stop-transitions.ts";
+import { withNextEpoch } from "../ledger/transition-helpers.ts";
+import { describeOpenNetwork, policyNotEnforced } from "../messages/describe-open-network.ts";
+import type { ClusterContext, LedgerContext } from "../model/cluster-context.ts";
+import { observationTime } from "../model/observation.ts";
+import { recoverState } from "../model/reconstruct-lost-ledger.ts";
+import { isStopRequested } from "../model/spec/stop-or-restart-needed.ts";
+import type { Rule } from "./rule-combinators.ts";
+import { planEffect } from "./step/build-effect-step.ts";
+import { blocked, type Step, waitFor } from "./step/step.ts";
 
 /** Marks the first ledger of a new JetCluster, so that a cluster that has ever run is never held. */
 export function withNetworkTest(createStatefulSet: Rule): Rule {
