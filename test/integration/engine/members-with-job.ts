@@ -9,7 +9,7 @@ import { computeJobProgress } from "../../e2e/support/jobs/sample-job.ts";
 import { sampleClasses } from "../archive/sample-classes.ts";
 import { clusterName, fastStartOptions, startCluster, type TestCluster, type TestMember } from "./members.ts";
 
-export type Members = readonly [master: TestMember, one: TestMember, other: TestMember];
+type Members = readonly [master: TestMember, one: TestMember, other: TestMember];
 
 export interface MembersWithJob extends AsyncDisposable {
   readonly cluster: TestCluster;
