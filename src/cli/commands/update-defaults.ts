@@ -33,6 +33,7 @@ const oldDefaults: readonly OldDefault[] = [
     restartedJobs: (object) => jobsWithHighQuorum(object as JetCluster),
   },
   { resource: jetClusterResource, field: "spec.splitBrain.minority", value: "Hold", now: "SuspendJobs" },
+  { resource: jetClusterResource, field: "spec.deletion.timeoutSeconds", value: 600, now: "no timeout" },
   { resource: jetJobResource, field: "spec.deletionPolicy", value: "Cancel", now: "Retain" },
 ];
 

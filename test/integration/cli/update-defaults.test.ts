@@ -43,7 +43,7 @@ async function withOldValues(): Promise<Record<string, number>> {
   const { items } = JSON.parse(await server.kubectl(["get", "jetclusters,jetjobs", "-o=json"]));
   const counts: Record<string, number> = {};
   for (const { metadata, spec } of items) {
-    const count = JSON.stringify(spec).match(/"(Refuse|Hold|Cancel)"/g)?.length;
+    const count = JSON.stringify(spec).match(/"(Refuse|Hold|Cancel)"|"timeoutSeconds":600/g)?.length;
     if (count) counts[metadata.name] = (counts[metadata.name] ?? 0) + count;
   }
   return counts;
@@ -80,7 +80,7 @@ afterAll(async () => {
   await server?.stop();
 });
 
-const chosen = { "client-chosen": 3, "server-chosen": 3, patched: 1 };
+const chosen = { "client-chosen": 4, "server-chosen": 4, patched: 1 };
 
 test("asks for the new CRDs first", async () => {
   expect(await updateDefaults()).toMatch(/upgrade the CRDs.*\nexit 1/);
@@ -97,9 +97,10 @@ test("says in a dry run what would change and which job would restart", async ()
 
 test("changes the stored defaults, keeps each choice, and asks about values of unknown origin", async () => {
   expect(await updateDefaults()).toMatch(/--include-unknown.*\nexit 3/);
-  expect(await withOldValues()).toEqual({ ...chosen, create: 3 });
+  expect(await withOldValues()).toEqual({ ...chosen, create: 4 });
   const { spec } = JSON.parse(await server.kubectl(["get", "jetcluster/server", "-o=json"]));
   expect(spec).toMatchObject({ jobs: { quorumRefresh: "Automatic" }, splitBrain: { minority: "SuspendJobs" } });
+  expect(spec.deletion.timeoutSeconds).toBeUndefined();
 });
 
 test("changes those on request, and the next apply brings no old default back", async () => {
