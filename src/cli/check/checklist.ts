@@ -5,7 +5,6 @@ import { noSchedule } from "../../api/common/cron-schedule-schema.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { ConditionType } from "../../api/reasons/cluster-conditions.ts";
-import { at } from "../../hazelcast/config-tree.ts";
 import { describeOtherRestoreSource } from "../../jetcluster/core/messages/describe-other-restore-source.ts";
 import { parseQuantity } from "../../lib/quantity.ts";
 import { discardingMergeProblems } from "./check-discarding-merges.ts";
@@ -31,7 +30,6 @@ export const clusterItems = {
   members: {
     passed: "The cluster survives the loss of a node, or of any minority of its members.",
     problems: (cluster) => [...tooFewMembers(cluster), ...discardingMergeProblems(cluster)],
-    warnings: asyncFillupWarnings,
     conditions: ["MinorityLossSafe"],
   },
   zones: {
@@ -88,19 +86,6 @@ function tooFewMembers({ spec, status }: JetCluster): (string | false)[] {
     !operation &&
       readyMembers < replicas &&
       `Only ${readyMembers} of ${replicas} members are ready, so the cluster tolerates fewer failures.`,
-  ];
-}
-
-/** The status does not list replicated maps, so only those that the spec configures are known. */
-function asyncFillupWarnings({ spec }: JetCluster): string[] {
-  const configs = at(spec.config?.hazelcast, ["replicatedmap"]) ?? {};
-  const names = Object.keys(configs).filter((name) =>
-    /^(true|yes|on)$/i.test(String(at(configs, [name, "async-fillup"]) ?? true)),
-  );
-  if (names.length === 0) return [];
-  return [
-    "Warning: a member that has just joined serves a ReplicatedMap before it has all entries. " +
-      `Set async-fillup to false in spec.config.hazelcast.replicatedmap for ${names.join(", ")}.`,
   ];
 }
 

@@ -3,8 +3,7 @@ import { celIdentifier } from "./cel-expressions.ts";
 /**
  * The values that a user may give for an operator-managed key, because they agree with the configuration that the
  * operator generates. The API server accepts them, so that an ordinary hazelcast.yaml needs fewer edits. The user's
- * values never reach the members: this operator version and all earlier ones replace the whole key with their own
- * value, which is why a rollback of the operator does not change the members.
+ * values never reach the members, because the operator replaces the whole key with its own value.
  */
 export type Agreement =
   | { readonly kind: "Equal"; readonly value: boolean | number | string }

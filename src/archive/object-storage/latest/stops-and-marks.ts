@@ -1,7 +1,6 @@
 /**
  * Besides its backups, a prefix has the archives of stops in `_stops/`, and marks about copies of both kinds in `_marks/`.
- * Releases up to 0.5.0 see neither folder. Among the backups, they would count an archive toward `keep`, and restore
- * archive 2 when asked for backup 2.
+ * Archives have their own folder because they are numbered and retained separately from backups.
  */
 
 import { parseStoredJson } from "../../../api/common/parse-stored-json.ts";

@@ -20,7 +20,6 @@ import { observedLedger } from "../model/observed-ledger.ts";
 import { claimFacts, podFacts, statefulSetFacts } from "../model/pods/kubernetes-objects-to-facts.ts";
 import type { PodFacts } from "../model/pods/pod-facts.ts";
 import { desiredEdition, engineCapabilities, newestVersion } from "../model/spec/engine-capabilities.ts";
-import { suspendedOnRequestReason } from "../status/job-list-status.ts";
 import { jobFacts } from "./simulate-jobs.ts";
 
 /** The Kubernetes objects that belong to a cluster. */
@@ -143,8 +142,7 @@ function jobFromStatus(
 ): JobFacts {
   const { emitted = 0, stored = 0 } = snapshot ?? {};
   const kind = snapshot?.state === "Incomplete" ? "Incomplete" : "Complete";
-  // Earlier operator releases report a requested suspension only through the reason.
-  const isByRequest = suspendedBy === "Request" || (suspendedBy === undefined && reason === suspendedOnRequestReason);
+  const isByRequest = suspendedBy === "Request";
   return jobFacts({
     id,
     name,

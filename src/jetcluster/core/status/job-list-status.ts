@@ -43,7 +43,7 @@ function previousJobFields({ jobs, jobsListedAt, jobsSummary }: JetClusterStatus
 }
 
 /** The reason shown for a job that the engine did not suspend by itself. */
-export const suspendedOnRequestReason = "suspended on request";
+const suspendedOnRequestReason = "suspended on request";
 
 const dayMillis: Millis = 86_400_000;
 

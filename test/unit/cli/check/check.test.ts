@@ -199,20 +199,6 @@ test("the script tells an answer from a proxy's refusal and from a closed port",
   expect(await Promise.all(outcomes)).toEqual(["0 answered\n", "0 connected\n", "0 blocked\n"]);
 });
 
-test("warns of replicated maps that are filled in the background, and still passes", () => {
-  const members = (replicatedmap: object) =>
-    checkClusterItem(
-      cluster("payments", { conditions: healthy }, { ...clusterSpec, config: { hazelcast: { replicatedmap } } }),
-      clusterItems.members,
-    );
-  const safe = { rates: { "async-fillup": false }, fees: { "async-fillup": "false" } };
-  expect(members(safe)).toEqual({ result: "Passed", message: clusterItems.members.passed });
-  expect(members({ ...safe, prices: {}, stock: { "async-fillup": true } })).toEqual({
-    result: "Passed",
-    message: expect.stringMatching(/Warning.*async-fillup.* for prices, stock\.$/),
-  });
-});
-
 test("warns if restoreFrom would not return the newest backup, and still passes", () => {
   const status = { conditions: healthy, backupInBucket: { copiedSince: since, location: "s3://backups" } };
   const backup = { schedule: "@daily", to: { s3: { bucket: "backups", prefix: "new" } } };

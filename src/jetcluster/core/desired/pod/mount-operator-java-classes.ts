@@ -53,11 +53,11 @@ export function memberClassesPart(context: DesiredContext): PodPart | undefined 
 }
 
 /**
- * Returns the shell command that loads the agent. Java does not start if the file is missing, which it can be after a
- * rollback of the operator. The demotion may take half of the time for a shutdown, which then continues the migration.
+ * Returns the shell command that loads the agent.
+ * The demotion may take half of the time for a shutdown, which then continues the migration.
  */
 export function loadAgent({ cluster }: DesiredContext): string {
   const jar = `${mountPath}/agent.jar`;
   const limitSeconds = Math.ceil(gracefulShutdownSeconds(cluster.spec) / 2);
-  return `if [ -r ${jar} ]; then export JAVA_OPTS="$JAVA_OPTS -javaagent:${jar}=${limitSeconds}"; fi`;
+  return `export JAVA_OPTS="$JAVA_OPTS -javaagent:${jar}=${limitSeconds}"`;
 }
