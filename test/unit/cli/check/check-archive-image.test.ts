@@ -41,33 +41,37 @@ async function check(
 }
 
 test("finds a missing pull Secret although the node has the image", async () => {
-  expect(await check({ backup: {} })).toEqual(naming(/^Failed/, "spec.imagePullSecrets", "401"));
-  expect(await check({ backup: {}, imagePullSecrets: [{ name: "registry" }] })).toMatch(/^Passed/);
+  expect(await check({})).toEqual(naming(/^Failed/, "spec.imagePullSecrets", "401"));
+  expect(await check({ imagePullSecrets: [{ name: "registry" }] })).toMatch(/^Passed/);
 });
 
 test("also tries the ServiceAccount of backups", async () => {
   const podTemplate = { spec: { serviceAccountName: "members" } };
-  expect(await check({ podTemplate, backup: {} })).toMatch(/^Passed/);
+  expect(await check({ podTemplate })).toMatch(/^Passed/);
   expect(
     await check({ podTemplate, backup: { to: { s3: { bucket: "backups", serviceAccountName: "uploads" } } } }),
   ).toMatch(/^Failed/);
 });
 
+const withoutBackups = { losslessRestart: { mode: "Disabled" }, jobs: { allowJetJobs: true } };
+
 test("takes the image from the operator's Deployment if there are no backups", async () => {
-  expect(await check({}, ["--archive-image=jet:1"])).toMatch(/^Failed.*jet:1/);
-  expect(await check({}, ["--archive-image=jet:1", "--archive-image-pull-policy=Never"])).toMatch(/^Passed/);
-  expect(await check({})).toMatch(/^Skipped/);
+  expect(await check(withoutBackups, ["--archive-image=jet:1"])).toMatch(/^Failed.*jet:1/);
+  expect(await check(withoutBackups, ["--archive-image=jet:1", "--archive-image-pull-policy=Never"])).toMatch(
+    /^Passed/,
+  );
+  expect(await check(withoutBackups)).toMatch(/^Skipped/);
 });
 
 test.each([/deployments/, /nodes/])("is skipped for a user who cannot list %s", async (forbidden) => {
-  expect(await check({}, ["--archive-image=jet:1"], [], forbidden)).toMatch(/^Skipped/);
+  expect(await check(withoutBackups, ["--archive-image=jet:1"], [], forbidden)).toMatch(/^Skipped/);
 });
 
 test("passes an image that is preloaded on every schedulable node, unless the pods always pull it", async () => {
   const args = ["--archive-image=jet:1"];
   const loaded = { status: { images: [{ names: ["docker.io/library/jet:1"] }] } };
   const unused = [{ spec: { unschedulable: true } }, { spec: { taints: [{ key: "gpu", effect: "NoSchedule" }] } }];
-  expect(await check({}, args, [loaded, ...unused])).toMatch(/^Passed/);
-  expect(await check({}, args, [loaded, {}])).toMatch(/^Failed/);
-  expect(await check({}, [...args, "--archive-image-pull-policy=Always"], [loaded])).toMatch(/^Failed/);
+  expect(await check(withoutBackups, args, [loaded, ...unused])).toMatch(/^Passed/);
+  expect(await check(withoutBackups, args, [loaded, {}])).toMatch(/^Failed/);
+  expect(await check(withoutBackups, [...args, "--archive-image-pull-policy=Always"], [loaded])).toMatch(/^Failed/);
 });

@@ -113,7 +113,7 @@ test.each<[RegExp, Situation]>([
     { spec: { resources: { requests: { memory: "1G" }, limits: { memory: "1Gi" } } } },
   ],
   [/^stop Failed.*graceful/, { spec: { deletion: { graceful: false } } }],
-  [/^backups Failed.*schedule.*backup.to/, { spec: { backup: {} } }],
+  [/^backups Failed.*schedule.*backup.to/, { spec: { backup: { schedule: "Never" } } }],
   [
     /^jobs Failed: JobsUnprotected/,
     { status: { conditions: [condition("JobsProtected", "False", "JobsUnprotected"), ...healthy] } },

@@ -79,6 +79,8 @@ export interface Case {
   /** The PodDisruptionBudget. By default it is in force and allows no eviction. */
   readonly budget?: Partial<BudgetFacts>;
   readonly deletionSeenAt?: number;
+  /** Sets `spec.deletion.timeoutSeconds`, also if another part of the case replaces `spec`. */
+  readonly deletionTimeout?: number;
   readonly namespaceTerminating?: boolean;
   readonly jetJobs?: Observation["jetJobs"];
 }
@@ -110,6 +112,7 @@ function observeAsGiven(scenario: Case): Observation {
       spec: jetClusterSpec.parse({
         replicas: scenario.size ?? 3,
         losslessRestart: { mode: "Disabled" },
+        ...(scenario.deletionTimeout && { deletion: { timeoutSeconds: scenario.deletionTimeout } }),
         ...scenario.spec,
       }),
       ...(scenario.status && { status: scenario.status }),

@@ -77,7 +77,7 @@ test("measures the time since deletion monotonically, even if the wall clock jum
     now: () => clocks.now,
     elapsed: () => clocks.elapsed,
   } as unknown as ObserverDependencies);
-  const deleted = observe({ metadata: { deletionTimestamp: new Date(now).toISOString() } });
+  const deleted = observe({ deletionTimeout: 600, metadata: { deletionTimestamp: new Date(now).toISOString() } });
   const state = newState();
   const sinceMillis = () => {
     const observation = observer.rereadCaches(state, deleted);

@@ -29,7 +29,10 @@ import { summarizeStep } from "./summarize-step.ts";
 const at = new Date(now - 60_000).toISOString();
 const longAgo = new Date(now - 5 * 3_600_000).toISOString();
 const withFinalizer = { metadata: { finalizers: [finalizer] } };
-const deleted = { metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 10_000).toISOString() } };
+const deleted = {
+  deletionTimeout: 600,
+  metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 10_000).toISOString() },
+};
 const archive = { archive: { claim, work: undefined } };
 const five = { ...archiveMode, replicas: 5 };
 const old = { templateHash: "old" };

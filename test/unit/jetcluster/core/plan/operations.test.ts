@@ -1170,6 +1170,7 @@ const cases: Record<string, [string, Case, string][]> = {
     [
       "removes the finalizer at the timeout despite a newer ledger",
       {
+        deletionTimeout: 600,
         size: 3,
         spec: hotRestart,
         ...withFinalizerAndPvcs,

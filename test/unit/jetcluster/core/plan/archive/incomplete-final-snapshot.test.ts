@@ -29,7 +29,10 @@ const unchecked: Completeness = { kind: "Unchecked", chunks: 1_900, why: "not co
 const small: Completeness = { kind: "Small", chunks: 3 };
 const acceptance = `${clusterUid}/1/lose-data`;
 const accepting = { metadata: { finalizers: [finalizer], annotations: { [annotation.accept]: acceptance } } };
-const deleted = { metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 1_000).toISOString() } };
+const deleted = {
+  deletionTimeout: 600,
+  metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 1_000).toISOString() },
+};
 const volume: ArchiveFacts = { claim, work: undefined };
 const result = { ...savedArchive, nonce: "n", clusterId: "cluster-id", jobs: 1 };
 const ready: ArchiveFacts = { claim, work: { ...savingCase.archive!.work!, run: "save/n", phase: "Ready" } };

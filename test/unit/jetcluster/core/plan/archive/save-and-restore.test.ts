@@ -830,7 +830,9 @@ test("a start reports a total loss if all members were replaced after jobs may h
 test("a deletion does not wait for an unreadable job record, and derives the job's quorum from the cluster size", () => {
   const metadata = { ...withFinalizer.metadata, deletionTimestamp: justNow };
   const archive = withArchiveJob({ phase: "Succeeded", result });
-  const step = plan(observe(stopping(saving, { metadata, archive, member: passive, jobs: [unreadableJob] })));
+  const step = plan(
+    observe(stopping(saving, { metadata, deletionTimeout: 600, archive, member: passive, jobs: [unreadableJob] })),
+  );
   expect(step).toMatchObject({ effect: { kind: "Scale", ledger: { archive: { jobs: [{ id: "r", quorum: 2 }] } } } });
 });
 

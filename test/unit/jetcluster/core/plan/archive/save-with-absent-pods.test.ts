@@ -36,6 +36,7 @@ const onLostNode: Case = {
   size: 3,
   subclusters: [[0, 2]],
   spec: archiveMode,
+  deletionTimeout: 600,
   metadata: { ...metadata, deletionTimestamp: new Date(now - 10_000).toISOString() },
   pod: { 1: { ready: false, nodeLost: true } },
   member: { 1: "NoAnswer" },

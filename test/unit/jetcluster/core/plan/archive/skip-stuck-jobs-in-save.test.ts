@@ -111,6 +111,7 @@ const shortJobTimeout = {
   archive: { storage: { size: "1Gi" }, jobTimeoutSeconds: 30 },
 };
 const deleted = (seconds: number): Case => ({
+  deletionTimeout: 600,
   metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - seconds * 1_000).toISOString() },
   deletionSeenAt: now - seconds * 1_000,
 });

@@ -247,9 +247,11 @@ test("the template can be reverted during a rolling update without consuming an 
 describe("a deletion", () => {
   test("stops gracefully despite incomplete snapshots, because it has a timeout", () => {
     const metadata = { finalizers: [finalizer], deletionTimestamp: new Date(now - 1_000).toISOString() };
-    expect(summarizeStepKind(plan(observe({ ...restart, specHash: "spec", metadata, ...job(incomplete) })))).toBe(
-      "WriteLedger",
-    );
+    expect(
+      summarizeStepKind(
+        plan(observe({ ...restart, deletionTimeout: 600, specHash: "spec", metadata, ...job(incomplete) })),
+      ),
+    ).toBe("WriteLedger");
   });
 });
 

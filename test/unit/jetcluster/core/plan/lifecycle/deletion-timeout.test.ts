@@ -22,6 +22,7 @@ const timedOutDeletion: Case = {
   spec: archiveMode,
   jobs,
   deletionSeenAt: now - 601_000,
+  deletionTimeout: 600,
   metadata: { finalizers: [finalizer], deletionTimestamp: secondsAgo(601) },
 };
 const deletionCase = (ledger: Ledger, hasRecord: boolean): Case => ({

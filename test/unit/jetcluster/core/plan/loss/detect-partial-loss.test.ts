@@ -79,6 +79,7 @@ const searching = (work: Partial<ArchiveJobFacts>) => checking({ run: `search/${
 const archiveVerified = { ...restoreAccepted, ...checking({}) };
 const lossAccepted = { metadata: accepting("lose-data") };
 const deleted = {
+  deletionTimeout: 600,
   metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 1_000).toISOString() },
 };
 

@@ -24,7 +24,7 @@ export const accepting = (action: AcceptedAction): Case => ({
   metadata: { annotations: { [annotation.accept]: `${clusterUid}/1/${action}` } },
 });
 
-export const beingDeleted: Case = { metadata: { deletionTimestamp: at } };
+export const beingDeleted: Case = { deletionTimeout: 600, metadata: { deletionTimestamp: at } };
 
 /** Defaults to three members in Archive mode. */
 export function contextOf({ markers, ...scenario }: LossCase): LedgerContext {

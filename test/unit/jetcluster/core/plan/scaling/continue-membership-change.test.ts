@@ -19,7 +19,10 @@ const unschedulable: Partial<PodFacts> = {
   createdAt: now - 600_000,
 };
 const archived = { spec: archiveMode, archive: { claim, work: undefined }, metadata: { finalizers: [finalizer] } };
-const deleted = { metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 10_000).toISOString() } };
+const deleted = {
+  deletionTimeout: 600,
+  metadata: { finalizers: [finalizer], deletionTimestamp: new Date(now - 10_000).toISOString() },
+};
 
 function inOperation(operation: Omit<OperationRecord, "startedAt">, more: Partial<Ledger> = {}): Ledger {
   const { from, replicas } = operation;

@@ -158,7 +158,11 @@ describe("LosslessReady of a cluster in Archive mode", () => {
     ["that holds next to nothing", idleCluster({ stateSize: holds(1e6) }), "True ArchiveVolume", "1 MB", " 1 s "],
     [
       "that a deletion may not save in its time",
-      idleCluster({ stateSize: holds(20e9), archive: { claim: { ...claim, capacity: "100G" }, work: undefined } }),
+      idleCluster({
+        deletionTimeout: 600,
+        stateSize: holds(20e9),
+        archive: { claim: { ...claim, capacity: "100G" }, work: undefined },
+      }),
       "True ArchiveVolume",
       "2 min",
       "13 min",
@@ -181,7 +185,11 @@ describe("LosslessReady of a cluster in Archive mode", () => {
     ],
     [
       "which takes longer to save than a deletion waits",
-      idleCluster({ stateSize: holds(2e9), ledger: formedLedger(3, { archive: { ...measured, millis: 1_000_000 } }) }),
+      idleCluster({
+        deletionTimeout: 600,
+        stateSize: holds(2e9),
+        ledger: formedLedger(3, { archive: { ...measured, millis: 1_000_000 } }),
+      }),
       "True ArchiveVolume",
       "17 min",
       " 10 min",
