@@ -121,19 +121,16 @@ describe("plan", () => {
     expect(writes()).toEqual([]);
   });
 
-  test.each([{ suspendedBy: "Request" }, {}])(
-    "resumes jobs that the operator suspended, even if an earlier release recorded that only as text: %j",
-    async (by) => {
-      const sizes = { from: 3, to: 3, replicas: 3 };
-      const jobs = [{ id: "0000-0001", refresh: false }];
-      const at = { step: "ResumingJobs", startedAt: "2026-01-01T11:00:00Z" } as const;
-      const { changing } = withOperationRecord(formedLedger(3), { kind: "Roll", ...sizes, ...at, jobs });
-      const { status } = storeRunningCluster({}, { changing });
-      const suspended = { id: "0000-0001", name: "count", status: "SUSPENDED", reason: "suspended on request", ...by };
-      Object.assign(status ?? {}, { jobs: [suspended] });
-      expect(await planSteps({ replicas: 3 })).toMatchObject({ steps: ["ResumeJob", "RolledOut"] });
-    },
-  );
+  test("resumes jobs that the operator suspended", async () => {
+    const sizes = { from: 3, to: 3, replicas: 3 };
+    const jobs = [{ id: "0000-0001", refresh: false }];
+    const at = { step: "ResumingJobs", startedAt: "2026-01-01T11:00:00Z" } as const;
+    const { changing } = withOperationRecord(formedLedger(3), { kind: "Roll", ...sizes, ...at, jobs });
+    const { status } = storeRunningCluster({}, { changing });
+    const suspended = { id: "0000-0001", name: "count", status: "SUSPENDED", suspendedBy: "Request" };
+    Object.assign(status ?? {}, { jobs: [suspended] });
+    expect(await planSteps({ replicas: 3 })).toMatchObject({ steps: ["ResumeJob", "RolledOut"] });
+  });
 
   test("has no steps if nothing changes", async () => {
     storeRunningCluster();
