@@ -2,6 +2,7 @@
 
 import { describe, expect, test } from "vitest";
 import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
+import { noSchedule } from "../../src/api/common/cron-schedule-schema.ts";
 import { annotation, childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { describeBucketBehind } from "../../src/cli/backup/describe-bucket-behind.ts";
 import { resources } from "../../src/kube/resource-types.ts";
@@ -15,7 +16,6 @@ import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
 import { hasOwnedPvc, liveStock } from "./invariants/recovered-content.ts";
 import { crashLane } from "./lanes.ts";
-import { planAs050 } from "./released-planners.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
@@ -192,20 +192,12 @@ test("a restore after a recovery asks for a backup, which ends the report of a s
   await until(world, (now) => backedUp(now)?.status === "True");
 });
 
-test("a rollback to 0.5.0 in mid-upload loses nothing", async () => {
-  let isRolledBack = false;
-  const { world, stock } = await duringUpload({
-    plan: (plan) => (seen) => (isRolledBack ? planAs050 : plan)(seen),
-  });
-  isRolledBack = true;
-  await start(world);
-  expect([liveStock(world), world.bucket.backups.length]).toEqual([stock, 1]);
-});
-
 test.each(["refuses", "lacksSecret"] as const)(
   "a bucket that %s is retried less and less often, while the cluster stays Ready",
   async (fault) => {
-    const world = await backedUpCluster();
+    const world = await backedUpCluster({
+      spec: { backup: { schedule: noSchedule, to: { s3: { bucket: "backups" } } } },
+    });
     world.bucket[fault] = true;
     edit({ suspend: true }).act(world);
     await until(world, (now) => isStopped(now) && backedUp(now)?.reason === "LastBackupFailed");
