@@ -6,13 +6,19 @@ import { clusterContext } from "../../src/jetcluster/core/model/cluster-context.
 import { planEffect } from "../../src/jetcluster/core/plan/step/build-effect-step.ts";
 import { archiveMutants } from "./archive-mutants.ts";
 import { backupMutants } from "./backup-mutants.ts";
+import { exportObjects, replaceWithExport } from "./bucket-user-actions.ts";
 import { Counters } from "./counters.ts";
+import { noFaults } from "./faults.ts";
 import { historyLane } from "./histories.ts";
+import { invariants } from "./invariants/all.ts";
 import { crashLane, faultFreeLane, mutationOptions } from "./lanes.ts";
 import { lossWorkloads } from "./loss-workloads.ts";
 import type { Planner } from "./operator.ts";
 import { expectLaneToPass } from "./report.ts";
+import { runSchedule } from "./schedule.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+import { edit, isSteady, isStopped } from "./user-actions.ts";
+import type { Workload } from "./workloads.ts";
 
 test.each(lossWorkloads)("$name", async (workload) => {
   const counters = new Counters();
@@ -45,7 +51,17 @@ test.each([
 test("a start that keeps writing the ledger while its archive is lost is detected", {
   timeout: testTimeoutMillis,
 }, async () => {
-  const seedWithLostArchive = 298;
+  const workload: Workload = {
+    name: "a stopped cluster is recreated on an empty volume, and started",
+    spec: { replicas: 3 },
+    acts: [
+      edit({ suspend: true }, { when: isSteady }),
+      exportObjects(isStopped),
+      replaceWithExport({ objects: "all objects", volume: "an empty volume" }, isStopped),
+      edit({ suspend: false }),
+    ],
+  };
+  const options = { seed: firstSeed, faults: noFaults, invariants, restMillis: 60_000 };
   let writtenAt = 0;
   const plan =
     (real: Planner): Planner =>
@@ -57,7 +73,6 @@ test("a start that keeps writing the ledger while its archive is lost is detecte
       writtenAt = context.now;
       return planEffect(context, { kind: "WriteLedger", ledger: withNextEpoch(context.ledger) }, "written again");
     };
-  const { failures } = await historyLane(seedWithLostArchive, 1, { plan });
-  expect(failures.map(({ world }) => world.violation?.invariant)).toEqual(["noWritesWhenIdle"]);
-  expect((await historyLane(seedWithLostArchive, 1)).failures).toHaveLength(0);
+  expect((await runSchedule(workload, { ...options, plan })).violation?.invariant).toBe("noWritesWhenIdle");
+  expect((await runSchedule(workload, options)).violation).toBeUndefined();
 });

@@ -263,9 +263,8 @@ export class GroundTruth {
    * True if every pod exists, every member has joined, and all share one view of exactly these members and are safe.
    * This is an independent implementation of the planner's gates.
    */
-  settled(): boolean {
-    const { pods, statefulSet } = this.#world;
-    const replicas = specReplicas(statefulSet);
+  settled(replicas = specReplicas(this.#world.statefulSet)): boolean {
+    const { pods } = this.#world;
     if (replicas === 0 || !this.#podsRight(pods, replicas) || this.#viewSize() !== replicas) return false;
     return pods.every((pod) => this.memberIn(pod.metadata.uid) || this.#answering(pod));
   }

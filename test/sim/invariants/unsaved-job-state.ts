@@ -1,6 +1,7 @@
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { Commit } from "../model/api-server.ts";
 import type { Job } from "../model/jobs.ts";
+import { specReplicas } from "../model/stateful-set-controller.ts";
 import { storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
 import { byOperator, type Invariant } from "./invariant.ts";
@@ -11,8 +12,8 @@ export const unsavedJobStateIsKept: Invariant = {
   committed(world, commit) {
     const begun = byOperator(commit) && commit.resource === resources.statefulSets && begunChange(commit);
     // A repair and the save for deleted pods cannot wait for the user.
-    if (!begun || !world.truth.settled() || world.pods.some(({ metadata }) => metadata.deletionTimestamp))
-      return undefined;
+    const wasSettled = begun && world.truth.settled(specReplicas(commit.before));
+    if (!wasSettled || world.pods.some(({ metadata }) => metadata.deletionTimestamp)) return undefined;
     const losing = jobsWithUnsavedState(world).filter(({ runsSince }) => !world.truth.recently(runsSince));
     return losing.length > 0 ? `a ${begun} began while ${losing.map(({ id }) => id).join(", ")} had state` : undefined;
   },
