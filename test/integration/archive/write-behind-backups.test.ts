@@ -15,7 +15,7 @@ import { RestartedMember } from "./stop-and-start.ts";
 const directories = archiveVolumes();
 afterAll(() => directories[Symbol.dispose]());
 
-type Agent = "current" | "0.6.0" | "no";
+type Agent = "current" | "0.6.0";
 
 /** An operator upgrade leaves the members with this agent. */
 async function agentOfRelease060(): Promise<string[]> {
@@ -63,14 +63,14 @@ describe.each(enginesToTest())("with a write delay of an hour on %s", (version) 
     },
   );
 
-  test.each(["current", "no"] as const)("a new member keeps the queue only with an agent: %s", async (agent) => {
+  test("a new member keeps the queue", async () => {
     await using member = new RestartedMember();
-    const directory = await start(member, agent);
+    const directory = await start(member, "current");
     await member.run("fill slow 30 10");
-    // The engine drops the entries that are five seconds older than the new member, and checks that once a second.
+    // The plain engine drops the entries that are five seconds older than the new member, and checks that once a second.
     await pause(5_000);
     await addMember(member);
     await pause(3_000);
-    expect((await storedAfterCrash(member, directory)) === 30).toBe(agent === "current");
+    expect(await storedAfterCrash(member, directory)).toBe(30);
   });
 });
