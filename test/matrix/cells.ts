@@ -1,6 +1,7 @@
 /** Decides whether a cell of the matrix passes. */
 
 import { setTimeout as sleep } from "node:timers/promises";
+import { matchesAnyPattern } from "../../src/api/jetcluster/maps/match-name-patterns.ts";
 import { podUids } from "../e2e/support/jobs/job-cluster.ts";
 import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
 import type { Finding } from "./java-client.ts";
@@ -43,12 +44,14 @@ export async function lossesNamedBefore(
   const named = new Set<string>();
   let isWatching = true;
   const sample = async () => {
-    const { status } = await cluster.read();
+    const { spec, status } = await cluster.read();
     const staying = (await cluster.pods()).filter(({ metadata }) => !metadata.deletionTimestamp);
     if (!original.every((uid) => staying.some(({ metadata }) => metadata.uid === uid))) isWatching = false;
     if (!isWatching) return;
     for (const { kind, name } of status?.notKept ?? []) named.add(`${kind}/${name}`);
-    for (const { name, losesStateOnRestart } of status?.jobs ?? []) if (losesStateOnRestart) named.add(`job/${name}`);
+    // The status leaves out the jobs whose loss the spec accepts.
+    for (const item of (status?.jobs ?? []).map(({ name }) => `job/${name}`))
+      if (matchesAnyPattern(spec.losslessRestart.mayLose ?? [], item)) named.add(item);
   };
   const watch = async () => {
     // The operation may delete the JetCluster.

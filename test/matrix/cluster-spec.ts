@@ -50,7 +50,7 @@ export function withMatrixRows(spec: JetClusterSpecInput): JetClusterSpecInput {
     },
     classPath: [...(spec.classPath ?? []), { name: membersJar, configMap: { name: membersJar } }],
     // The clients' jobs have no guarantee, and their cells expect that state to be lost.
-    losslessRestart: { ...spec.losslessRestart, mayLose: [...(spec.losslessRestart?.mayLose ?? []), "job/*"] },
+    losslessRestart: { ...spec.losslessRestart, mayLose: [...(spec.losslessRestart?.mayLose ?? []), "job/client-*"] },
     jobs: { ...spec.jobs, allowJetJobs: true },
     config: { ...spec.config, hazelcast: { ...spec.config?.hazelcast, ...structures } },
   };

@@ -10,8 +10,8 @@ export const storyRows: RowSelection = { rows: /^(data|replicated)$/, submission
 export function testMatrixRows(story: Story): void {
   test("holds every kind of data structure, and runs a job that reads a replicated map", async () => {
     expect(failures(await story.rows.start())).toEqual([]);
-    await story.cluster.waitFor("the status to name the job without snapshots", ({ status }) =>
-      (status?.notKept ?? []).some(({ name }) => name === "client-replicated"),
+    await story.cluster.waitFor("the status to list the job", ({ status }) =>
+      (status?.jobs ?? []).some(({ name }) => name === "client-replicated"),
     );
   });
 }
