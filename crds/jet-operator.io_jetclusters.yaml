@@ -4063,6 +4063,9 @@ spec:
                       lacksJobClassesPatch:
                         type: boolean
                         description: Set if the member lacks the operator's patch for job state whose classes are not Serializable.
+                      lacksKafkaPatch:
+                        type: boolean
+                        description: Set if the member lacks the operator's corrections for Kafka jobs with default settings.
                 views:
                   type: array
                   description: The different member lists (views) that members report. Set only when members disagree, as in a split brain.

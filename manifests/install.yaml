@@ -4078,6 +4078,9 @@ spec:
                       lacksJobClassesPatch:
                         type: boolean
                         description: Set if the member lacks the operator's patch for job state whose classes are not Serializable.
+                      lacksKafkaPatch:
+                        type: boolean
+                        description: Set if the member lacks the operator's corrections for Kafka jobs with default settings.
                 views:
                   type: array
                   description: The different member lists (views) that members report. Set only when members disagree, as in a split brain.
@@ -5588,7 +5591,7 @@ spec:
                   x-kubernetes-list-type: set
                   items:
                     type: string
-                    pattern: ^(BatchSourceInStream|CollectionInKey|DistinctInWindow|GeneratedStream|IdleKafkaPartition|IdleKafkaPartitionInSql|IngestionTime|JdbcWithoutXa|JournalOfAnotherJob|KafkaStartsAtLatest|KafkaTransactionTimeout|OrderedCollectionInState|OvertakingUpdates|PartitionAwareKey|RepeatedItems|RepeatedUpdates|ShadowedClass|SinkFunctionInJar|SourceWithoutReplay|SourceWithoutSnapshot|StreamingInsert|TimeoutInBacklog|TimestampsAfterSource|TransientField|UndecidedGuarantee|UnkeyedJoin|UnkeyedWindow|UnorderedCalls|UnserializableState|UnsupportedField)(:[ -~]+)?$
+                    pattern: ^(BatchSourceInStream|CollectionInKey|DistinctInWindow|GeneratedStream|IdleKafkaPartition|IdleKafkaPartitionInSql|IngestionTime|JdbcWithoutXa|JournalOfAnotherJob|KafkaStartsAtLatest|KafkaTransactionTimeout|KafkaDefaultTimeout|OrderedCollectionInState|OvertakingUpdates|PartitionAwareKey|RepeatedItems|RepeatedUpdates|ShadowedClass|SinkFunctionInJar|SourceWithoutReplay|SourceWithoutSnapshot|StreamingInsert|TimeoutInBacklog|TimestampsAfterSource|TransientField|UndecidedGuarantee|UnkeyedJoin|UnkeyedWindow|UnorderedCalls|UnserializableState|UnsupportedField)(:[ -~]+)?$
                     minLength: 1
                     maxLength: 256
                 suspend:

@@ -109,6 +109,7 @@ export const fullOnlyFiles = [
     "kafka/leaks",
     "kafka/long-pauses",
     "kafka/offset-reset",
+    "kafka/ordinary-settings",
     "kafka/sql-edits",
   ]),
   ...paths("e2e", ["jobs/blocked-sinks"]),

@@ -234,7 +234,7 @@ function describeLiveState(cluster: JetCluster): string {
   if (lost?.status !== "False") return "unknown until the operator has checked the members";
   if (replicas === 0 || operation?.kind === "Start") return "only what was saved comes back with the start";
   const jobs = findCondition(cluster, "JobsHealthy")?.reason ?? "";
-  if (["SnapshotIncomplete", "SnapshotDamaged", "JournalOverflowed"].includes(jobs))
+  if (["SnapshotIncomplete", "SnapshotDamaged", "JournalOverflowed", "OutputLost"].includes(jobs))
     return `a job's state is affected (${jobs})`;
   const lacksBackups = findCondition(cluster, "PartitionsSafe")?.status === "False";
   return lacksBackups ? "no loss is known, but another failure could cause one" : "no loss is known";

@@ -42,7 +42,7 @@ export type Source =
   | "sharedJournal"
   | "kafka"
   | "slowKafka";
-export type Sink = "map" | "merging" | "entryProcessor" | "slowEntryProcessor" | "list" | "files" | "custom";
+export type Sink = "map" | "merging" | "entryProcessor" | "slowEntryProcessor" | "list" | "files" | "custom" | "kafka";
 export type KeyClass = "none" | "integer" | "string" | "serializable" | "plain" | "withSet" | "partitionAware";
 export type StateClass = "serializable" | "plain";
 
@@ -65,6 +65,12 @@ export type Stage =
   /** In SQL only: pairs each event with the later ones that are at most `within` away. */
   | { readonly kind: "join"; readonly type: "INNER" | "LEFT"; readonly on: "key" | "time"; readonly within: number };
 
+export interface ConsumerSettings {
+  readonly hasGroup: boolean;
+  /** With `latest`, the topic has older records, which the job must never read. */
+  readonly offsetReset: "earliest" | "latest";
+}
+
 export interface Job {
   readonly language: "java" | "sql";
   readonly source: Source;
@@ -73,6 +79,10 @@ export interface Job {
   readonly steps: readonly Step[];
   readonly stage: Stage;
   readonly sink: Sink;
+  /** For a Kafka source. The default is `earliest` without a group. */
+  readonly consumer?: ConsumerSettings;
+  /** Only planned restarts take a snapshot, so a failure often comes before the first one. */
+  readonly hasLongInterval?: boolean;
 }
 
 export interface Event {
@@ -83,13 +93,19 @@ export interface Event {
 }
 
 export interface Restart {
-  /** A crash returns to the last periodic snapshot. An upgrade adds or removes a branch. A lull only interrupts the input. */
-  readonly kind: "restart" | "crash" | "suspend" | "upgrade" | "scale" | "lull";
+  /**
+   * A crash returns to the last snapshot. So does an exception, which a Kafka source throws at the last of these events, and
+   * a repair, which follows such an exception with a new revision. An upgrade adds or removes a branch. A lull only
+   * interrupts the input, and a long one outlasts Kafka's default timeout for transactions.
+   */
+  readonly kind: "restart" | "crash" | "exception" | "repair" | "suspend" | "upgrade" | "scale" | "lull" | "longLull";
+  /** Whether the topic first gets another partition, for the keys that have not appeared yet. */
+  readonly addsPartition?: boolean;
   /** The number of events that are written since the previous restart. */
   readonly after: number;
   /** Whether the source has read these events, or is still reading. */
   readonly isCaughtUp: boolean;
-  /** The number of events that are written while a suspension or an upgrade has stopped the job. */
+  /** The number of events that are written while a suspension, an upgrade or an exception has stopped the job. */
   readonly backlog: number;
 }
 
@@ -109,5 +125,7 @@ export const afterQuietPeriod = 1_000;
 
 /** At the end, the keys from before the quiet period have expired, and the others have not. */
 export const longTimeout = { period: 900, timeout: 2_000 };
+
+export const isFailure = ({ kind }: Restart) => kind === "crash" || kind === "exception" || kind === "repair";
 
 export const usesEventTime = ({ stage }: Job) => !["none", "rolling", "checksum"].includes(stage.kind);

@@ -30,7 +30,7 @@ export const excludedProcessors: Readonly<Record<string, readonly string[]>> = {
     "WriteLoggerP",
     "WriteObservableP",
   ],
-  "Its transactions are tested in test/e2e/jobs, with Kafka and PostgreSQL.": ["WriteJdbcP", "WriteKafkaP"],
+  "Its transactions are tested in test/e2e/jobs, with PostgreSQL.": ["WriteJdbcP"],
   "It needs a JMS broker, and the manual marks it as untested.": ["StreamJmsP", "WriteJmsP"],
   "It is meant for the engine's own tests.": ["AssertionP", "LongStreamSourceP", "ParallelBatchP", "ParallelStreamP"],
   "It is only a superclass.": ["AbstractTransformUsingServiceP"],

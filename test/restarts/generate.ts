@@ -6,6 +6,7 @@ import {
   aggregates,
   type Case,
   type Event,
+  isFailure,
   type Job,
   type KeyClass,
   longTimeout,
@@ -15,6 +16,7 @@ import {
   type Stage,
   type StateClass,
   steps,
+  usesEventTime,
 } from "./cases.ts";
 
 const between = (min: number, max: number) => fc.integer({ min, max });
@@ -34,7 +36,9 @@ export function cases(version: string): fc.Arbitrary<Case> {
   const predecessor = fc.record({ reads: between(0, 20), hasTimestamps: fc.boolean() });
   return fc
     .record({
-      job,
+      job: fc
+        .tuple(job, kafkaSettings)
+        .map(([plain, settings]) => (usesKafka(plain) ? { ...plain, ...settings } : plain)),
       keys: fc.constantFrom(2, 7, 40),
       isFlood: oneIn(3),
       allowsNamedTimeout: oneIn(6),
@@ -46,14 +50,38 @@ export function cases(version: string): fc.Arbitrary<Case> {
     .map(({ keys, drafts, isFlood, ...rest }) => ({
       job: rest.job,
       events: withFlood(isFlood && takesFlood(rest.job) ? 12_000 : 0, timeline(drafts, keys, rest.job.lag)),
-      restarts: rest.restarts.map((each) => ({ ...each, after: each.after % (drafts.length + 1) })),
+      restarts: rest.restarts.map((each) => fitTo(rest.job, { ...each, after: each.after % (drafts.length + 1) })),
       predecessor: rest.job.language === "java" ? rest.predecessor : undefined,
     }))
     .filter(isDetermined);
 }
 
+const usesKafka = ({ source, sink }: Job) => source === "kafka" || sink === "kafka";
+
+const kafkaSettings = fc.record({
+  consumer: fc.record({ hasGroup: fc.boolean(), offsetReset: fc.constantFrom("earliest", "latest") }),
+  hasLongInterval: fc.boolean(),
+});
+
+/** Replaces what the job cannot undergo, or what would leave its results open. */
+function fitTo(job: Job, { kind, addsPartition, ...rest }: Restart): Restart {
+  const readsKafka = job.source === "kafka";
+  // Without a snapshot or a group, nothing tells a new revision where its predecessor began. Other sinks keep unfinished transactions.
+  const mayRepair = job.sink === "map" && (job.consumer?.hasGroup || job.consumer?.offsetReset === "earliest");
+  const exception = readsKafka ? "exception" : "crash";
+  const fitted: Partial<Record<Restart["kind"], Restart["kind"]>> = {
+    exception,
+    repair: readsKafka && mayRepair ? "repair" : exception,
+    longLull: job.sink === "kafka" ? "longLull" : "restart",
+  };
+  // The events of a partition that the source has not found yet would be late.
+  const mayGrow = readsKafka && job.language === "java" && !usesEventTime(job);
+  return { ...rest, kind: fitted[kind] ?? kind, addsPartition: mayGrow && addsPartition === true };
+}
+
 const restart: fc.Arbitrary<Restart> = fc.record({
-  kind: weighted({ restart: 12, suspend: 14, upgrade: 12, crash: 11, scale: 1 }),
+  kind: weighted({ restart: 11, suspend: 14, upgrade: 12, crash: 4, exception: 5, repair: 4, scale: 1, longLull: 1 }),
+  addsPartition: oneIn(4),
   after: between(0, 60),
   isCaughtUp: fc.constantFrom(true, true, false),
   backlog: between(0, 60),
@@ -140,7 +168,7 @@ function pipelines(compactWeight: number): fc.Arbitrary<Job> {
       journal: 6,
       quietJournal: 7,
       sharedJournal: 0,
-      kafka: 2,
+      kafka: 5,
       slowKafka: 0,
       unsaved: 1,
     }),
@@ -152,6 +180,7 @@ function pipelines(compactWeight: number): fc.Arbitrary<Job> {
       map: 44,
       files: 16,
       custom: 22,
+      kafka: 5,
       list: 1,
       merging: 1,
       entryProcessor: 1,
@@ -201,7 +230,10 @@ function hasNamedTimeout({ source, preserveOrder, steps, stage }: Job): boolean 
 
 function isDetermined({ job, restarts }: Case): boolean {
   // Only the author of a custom sink knows whether it may receive a result twice.
-  if (job.sink === "custom" && restarts.some(({ kind }) => kind === "crash")) return false;
+  if (job.sink === "custom" && restarts.some(isFailure)) return false;
+  // A new revision without a snapshot cannot know that a partition is newer than its predecessor.
+  if (restarts.some(({ kind }) => kind === "repair") && restarts.some(({ addsPartition }) => addsPartition))
+    return false;
   // The engine refuses this combination.
   if (job.preserveOrder && job.steps.includes("rebalance")) return false;
   const keepsOrder = job.steps.length === 0 || (job.preserveOrder && !job.steps.includes("unorderedCalls"));

@@ -1,6 +1,6 @@
 /** For each correction of the agent, a case whose results are wrong without it. */
 
-import { type Case, type Job, longTimeout, type Restart } from "./cases.ts";
+import { type Case, type ConsumerSettings, type Job, longTimeout, type Restart } from "./cases.ts";
 import { timeline } from "./generate.ts";
 
 export const plainJob: Job = {
@@ -46,6 +46,18 @@ const fastCount = (sink: Job["sink"], length: number): Case => ({
   restarts: [],
 });
 
+export const kafkaJob = (consumer: ConsumerSettings, ...restarts: Restart[]): Case => ({
+  job: {
+    ...plainJob,
+    source: "kafka",
+    stage: { kind: "rolling", key: "integer", aggregate: "count" },
+    consumer,
+    hasLongInterval: true,
+  },
+  events: orderedEvents(30, 15),
+  restarts,
+});
+
 export const knownDefects: readonly (Case & { readonly defect: string; readonly duty: string })[] = [
   { defect: "a map keeps an older total", duty: "orderMapWrites", ...fastCount("map", 6_000) },
   { defect: "a merging sink reorders updates", duty: "orderMapWrites", ...fastCount("merging", 1_800) },
@@ -69,6 +81,21 @@ export const knownDefects: readonly (Case & { readonly defect: string; readonly 
     job: { ...plainJob, source: "slowKafka", stage: sliding },
     events: orderedEvents(30, 3),
     restarts: [],
+  },
+  {
+    defect: "a new revision skips what a failed one had only read",
+    duty: "kafkaCommits",
+    ...kafkaJob({ hasGroup: true, offsetReset: "earliest" }, { ...pause(10, 5), kind: "repair" }),
+  },
+  {
+    defect: "a suspension skips the records of unread partitions",
+    duty: "kafkaPositions",
+    ...kafkaJob({ hasGroup: false, offsetReset: "latest" }, pause(1, 10)),
+  },
+  {
+    defect: "an exception before the first snapshot skips records",
+    duty: "kafkaPositions",
+    ...kafkaJob({ hasGroup: false, offsetReset: "latest" }, { ...pause(10, 5), kind: "exception" }),
   },
   {
     defect: "a closed window comes again",

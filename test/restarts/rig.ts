@@ -24,10 +24,19 @@ import type { Sink, Source } from "./cases.ts";
 type Command =
   | { readonly do: "resize"; readonly members: number }
   | { readonly do: "setDuty"; readonly duty: string; readonly isOn: boolean }
-  | { readonly do: "open"; readonly name: string; readonly source: Source; readonly sink: Sink }
+  | {
+      readonly do: "open";
+      readonly name: string;
+      readonly source: Source;
+      readonly sink: Sink;
+      readonly consumer: Readonly<Record<string, string>>;
+      readonly hasLongInterval: boolean;
+    }
   | { readonly do: "submit"; readonly job: object }
   | { readonly do: "defineSql" | "submitSql"; readonly statement: string }
   | { readonly do: "write"; readonly events: readonly (readonly number[])[] }
+  | { readonly do: "throwAt"; readonly id: number }
+  | { readonly do: "addPartition" | "awaitFailure" }
   | { readonly do: "endInput"; readonly time: number }
   | { readonly do: "restart" | "crash" | "scale" | "suspend" | "resume" | "export" }
   | { readonly do: "awaitInput" | "read" | "close" | "listProcessors" | "listUsedProcessors" };

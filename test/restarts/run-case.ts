@@ -4,7 +4,8 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { calculate } from "./calculate.ts";
-import { type Case, type Event, endOfTime, longTimeout, type Restart, usesEventTime } from "./cases.ts";
+import { type Case, type Event, endOfTime, isFailure, longTimeout, type Restart, usesEventTime } from "./cases.ts";
+import { consumerSettings } from "./consumer-settings.ts";
 import type { Rig } from "./rig.ts";
 import { sqlJob } from "./sql-jobs.ts";
 
@@ -39,9 +40,9 @@ export function wasNamed({ job, restarts, predecessor }: Case, warnings: readonl
     CollectionInKey: isRestarted,
     PartitionAwareKey: isRestarted,
     SourceWithoutSnapshot: isRestarted,
-    RepeatedItems: has("crash"),
-    RepeatedUpdates: has("crash") || (/entryProcessor/i.test(job.sink) && has("scale")),
-    UnkeyedWindow: has("upgrade"),
+    RepeatedItems: restarts.some(isFailure),
+    RepeatedUpdates: restarts.some(isFailure) || (/entryProcessor/i.test(job.sink) && has("scale")),
+    UnkeyedWindow: has("upgrade") || has("repair"),
     UnorderedCalls: isRestarted && usesEventTime(job) && /kafka|journal/i.test(job.source),
     UnkeyedJoin: isRestarted,
     // The input comes in bursts, which are backlogs too. With the short timeout, all state has expired at the end.
@@ -80,22 +81,35 @@ class Run {
 
   async start(): Promise<void> {
     const { job, predecessor } = this.#case;
-    await this.#rig.send({ do: "open", name: this.#name, source: job.source, sink: job.sink });
+    const { source, sink, hasLongInterval = false } = job;
+    const consumer = consumerSettings(job, this.#name);
+    await this.#rig.send({ do: "open", name: this.#name, source, sink, consumer, hasLongInterval });
     if (predecessor) {
       await this.#rig.send({
         do: "submit",
         job: { ...job, stage: undefined, lag: predecessor.hasTimestamps ? job.lag : -1 },
       });
+      await this.#awaitStart();
       await this.#write(predecessor.reads);
       for (const step of ["awaitInput", "suspend", "export"] as const) await this.#rig.send({ do: step });
     }
     await this.#submit();
+    await this.#awaitStart();
   }
 
-  async restart({ kind, after, isCaughtUp, backlog }: Restart): Promise<void> {
+  /** With `latest`, the input begins when the source has first asked the brokers. */
+  async #awaitStart(): Promise<void> {
+    const { source, consumer } = this.#case.job;
+    if (source === "kafka" && consumer?.offsetReset === "latest") await this.#rig.send({ do: "awaitInput" });
+  }
+
+  async restart(restart: Restart): Promise<void> {
+    const { kind, after, isCaughtUp, backlog } = restart;
+    if (restart.addsPartition) await this.#rig.send({ do: "addPartition" });
+    if (kind === "exception" || kind === "repair") return this.#failAndContinue(restart);
     await this.#write(after);
     if (isCaughtUp) await this.#rig.send({ do: "awaitInput" });
-    if (kind === "lull") return sleep(2_500);
+    if (kind === "lull" || kind === "longLull") return sleep(kind === "lull" ? 2_500 : 72_000);
     // Some crashes must find a periodic snapshot with these events.
     if (kind === "crash") await sleep(backlog * 4);
     if (kind !== "suspend" && kind !== "upgrade") {
@@ -108,6 +122,17 @@ class Run {
     if (kind === "upgrade") await this.#submit();
   }
 
+  async #failAndContinue({ kind, after, backlog }: Restart): Promise<void> {
+    const last = this.#unwritten.slice(0, after + 1).at(-1);
+    if (!last) return;
+    await this.#rig.send({ do: "throwAt", id: last.id });
+    await this.#write(after + 1);
+    await this.#rig.send({ do: "awaitFailure" });
+    await this.#write(backlog);
+    await this.#rig.send({ do: kind === "repair" ? "export" : "resume" });
+    if (kind === "repair") await this.#submit();
+  }
+
   /** The final suspension flushes every stage, so a surplus result cannot arrive after the comparison. */
   async finish(expected: readonly string[], timeoutMillis: number): Promise<string[]> {
     const { job } = this.#case;
@@ -116,8 +141,14 @@ class Run {
     await this.#rig.send({ do: "awaitInput" });
     const read = async () => (await this.#rig.send({ do: "read" })).sort();
     const deadline = Date.now() + (wasNamed(this.#case, this.warnings) ? 500 : timeoutMillis);
-    while (!isDeepStrictEqual(await read(), expected) && Date.now() < deadline) await sleep(40);
-    await this.#rig.send({ do: "suspend" });
+    const awaitResults = async () => {
+      while (!isDeepStrictEqual(await read(), expected) && Date.now() < deadline) await sleep(40);
+    };
+    // These sinks show their results only after a snapshot.
+    const needsSnapshot = job.hasLongInterval && (job.sink === "files" || job.sink === "kafka");
+    if (needsSnapshot) await this.#rig.send({ do: "suspend" });
+    await awaitResults();
+    if (!needsSnapshot) await this.#rig.send({ do: "suspend" });
     return read();
   }
 

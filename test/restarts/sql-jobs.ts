@@ -1,12 +1,13 @@
 /** Writes a generated job in SQL. */
 
 import type { Aggregate, Job, Stage, Step } from "./cases.ts";
+import { consumerSettings } from "./consumer-settings.ts";
 
 /** @param name The topic. The results go to the map `NAME_results`. */
 export function sqlJob(job: Job, name: string): { mappings: string[]; statement: string } {
-  const consumer =
-    "'bootstrap.servers'='localhost:9092', 'auto.offset.reset'='earliest', 'fetch.max.wait.ms'='50', " +
-    "'max.partition.fetch.bytes'='16384', 'interceptor.classes'='restarts.Topic$Observer'";
+  const consumer = Object.entries({ ...consumerSettings(job, name), "max.partition.fetch.bytes": "16384" })
+    .map(([key, value]) => `'${key}'='${value}'`)
+    .join(", ");
   const ordered = `SELECT __key AS id, k, ts, v FROM TABLE(IMPOSE_ORDER(TABLE events, DESCRIPTOR(ts), ${job.lag}))`;
   const mappings = [
     `CREATE OR REPLACE MAPPING events EXTERNAL NAME ${name} (__key BIGINT, k INT, ts BIGINT, v BIGINT) TYPE Kafka ` +

@@ -42,6 +42,10 @@ const member = z.object({
     .boolean()
     .describe("Set if the member lacks the operator's patch for job state whose classes are not Serializable.")
     .exactOptional(),
+  lacksKafkaPatch: z
+    .boolean()
+    .describe("Set if the member lacks the operator's corrections for Kafka jobs with default settings.")
+    .exactOptional(),
 });
 
 const view = z.object({

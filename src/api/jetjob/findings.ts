@@ -16,6 +16,7 @@ export const findingKinds = [
   "JournalOfAnotherJob",
   "KafkaStartsAtLatest",
   "KafkaTransactionTimeout",
+  "KafkaDefaultTimeout",
   "OrderedCollectionInState",
   "OvertakingUpdates",
   "PartitionAwareKey",

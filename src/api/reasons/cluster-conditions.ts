@@ -118,6 +118,10 @@ export const warningReasons = {
     meaning: "In the last hour, a job found that events had left a journal before it read them.",
     advice: "Repair its results, and [enlarge the journal](connectors.md#event-journals).",
   },
+  OutputLost: {
+    meaning: "In the last hour, a job found that Kafka had aborted records which it will not write again.",
+    advice: "Write them again from an older snapshot, and [raise the timeout](connectors.md#kafka-transactions).",
+  },
   JobsToSubmit: {
     meaning: "After an engine upgrade, jobs are waiting to be resubmitted.",
     advice: "Run the commands in `status.jobsToSubmit`. For jobs that you no longer need, accept `acknowledge-loss`.",

@@ -251,7 +251,11 @@ export const jobEventReasons = {
   InputMayBeSkipped: {
     meaning: "The job has a source that can skip input whenever the job restarts.",
     advice:
-      "For Kafka, set [`auto.offset.reset`](connectors.md#kafka-offsets) to `earliest`. [Replace](restart-warnings.md) a file watcher or a socket.",
+      "For Kafka, [load the current agent](connectors.md#members-without-the-corrections). [Replace](restart-warnings.md) a file watcher or a socket.",
+  },
+  OutputLost: {
+    meaning: "The job found that Kafka had aborted records which it will not write again.",
+    advice: "Write them again from an older snapshot, and [raise the timeout](connectors.md#kafka-transactions).",
   },
   JournalOverflowed: {
     meaning: "The job found that events had left a journal before it read them.",

@@ -1,6 +1,5 @@
 /** Builds the manifests that a dry run prints. */
 
-import { describeSkippedInput } from "../../jetjob/core/status/connector-warnings.ts";
 import type { Session } from "../api-server-session.ts";
 import { readCluster } from "../fetch-clusters.ts";
 import { requireClusterAccepts } from "./check-cluster.ts";
@@ -47,9 +46,5 @@ function describeNeededSnapshot({ name, spec, isUpgrade }: Submission, stored: S
 }
 
 function preview(submission: Submission, namespace: string | undefined, notes: readonly string[]): Preview {
-  const skipped = describeSkippedInput(submission.spec, submission.spec);
-  return {
-    manifest: manifestOf(submission, namespace),
-    notes: [...(skipped ? [`Warning: InputMayBeSkipped: ${skipped}`] : []), ...notes],
-  };
+  return { manifest: manifestOf(submission, namespace), notes };
 }

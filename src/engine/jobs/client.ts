@@ -30,7 +30,7 @@ import {
 } from "./job-config-and-record-codec.ts";
 import { formatJobId, type JobId, parseJobId } from "./job-id.ts";
 import { type JobList, type JobsAndMembers, listJobs, listJobsAndMembers } from "./list-jobs.ts";
-import { fetchLostEvents } from "./lost-journal-events.ts";
+import { fetchLostRecords } from "./lost-records.ts";
 import { readJobGraph } from "./read-job-graph.ts";
 
 export type { Job, JobList, JobStatus } from "./list-jobs.ts";
@@ -59,6 +59,8 @@ export interface JobDetails {
   readonly record: Answer<ExecutionRecord | undefined>;
   /** The events that left a journal before the job read them. Absent if none were reported in the last hour. */
   readonly lostEvents?: number;
+  /** The records that Kafka aborted after their snapshot. Absent if none were reported in the last hour. */
+  readonly lostOutput?: number;
 }
 
 interface ClusterMetadata {
@@ -271,12 +273,18 @@ async function readDetails(session: ProtocolSession, ids: readonly JobId[]): Pro
 }
 
 async function readJobDetails(session: ProtocolSession, id: bigint): Promise<JobDetails> {
-  const [config, record, lost] = await Promise.all([
+  const [config, record, events, output] = await Promise.all([
     toAnswer(async () => readJobConfig(await session.request(jobConfig(id, isPlatform(session.peer.serverVersion))))),
     toAnswer(() => fetchExecutionRecord(session, id)),
-    toAnswer(() => fetchLostEvents(session, formatJobId(id))),
+    toAnswer(() => fetchLostRecords(session, formatJobId(id), "events")),
+    toAnswer(() => fetchLostRecords(session, formatJobId(id), "output")),
   ]);
-  return { config, record, ...(lost.known && lost.value !== undefined && { lostEvents: lost.value }) };
+  return {
+    config,
+    record,
+    ...(events.known && events.value !== undefined && { lostEvents: events.value }),
+    ...(output.known && output.value !== undefined && { lostOutput: output.value }),
+  };
 }
 
 /**

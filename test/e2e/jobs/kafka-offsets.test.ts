@@ -1,4 +1,4 @@
-/** Shows on a real broker which SQL mappings skip records, and that the operator warns about exactly those. */
+/** Shows on a real broker that an SQL job skips no records, whatever its offset reset. */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { clusterHost, up } from "../../cluster/cluster.ts";
 import { engineWithKafkaRepository } from "../../images/engine-with-kafka.ts";
@@ -46,12 +46,11 @@ beforeAll(async () => {
 });
 afterAll(() => operator?.end());
 
-test("warns about the mapping that skips a partition's first records if they arrive during a suspension", async () => {
+test("a mapping with default settings reads a partition's first records if they arrive during a suspension", async () => {
   const traffic = await startTraffic(cluster.namespace, { input: "sales", output: "unused", partitions: 1 });
   await job.apply(spec);
   await job.ready();
-  const events = ["get", "events", "--field-selector=reason=InputMayBeSkipped", "-o=jsonpath={.items[0].message}"];
-  expect(await cluster.kubectl(...events)).toMatch(/ for from_end$/);
+  expect(await cluster.kubectl("get", "events", "--field-selector=reason=InputMayBeSkipped", "-o=name")).toBe("");
 
   await job.apply({ ...spec, suspend: true });
   await job.waitForPhase("Suspended");
@@ -61,10 +60,7 @@ test("warns about the mapping that skips a partition's first records if they arr
   await traffic.sendUntil(Number.MAX_SAFE_INTEGER);
 
   keys = async () => (await reader.entries("seen")).map(([key]) => key);
-  await expect
-    .poll(keys, polling)
-    .toEqual(expect.arrayContaining(["from_start:1", expect.stringMatching(/^from_end:/)]));
-  expect(await keys()).not.toContain("from_end:1");
+  await expect.poll(keys, polling).toEqual(expect.arrayContaining(["from_start:1", "from_end:1"]));
 });
 
 test("writes JSON to Kafka from SQL", async () => {

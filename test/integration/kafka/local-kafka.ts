@@ -4,6 +4,7 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { unzipSync, zipSync } from "fflate";
 import { run } from "../../cluster/run.ts";
 import { cachedPath } from "../../images/image-cache.ts";
 import { contentKey } from "../../images/image-writer.ts";
@@ -52,6 +53,25 @@ export function kafkaProgramJar(mainClass: string): Promise<string> {
     const classPath = `${await engineClassPath("5.7.0")}:${await kafkaConnector()}`;
     await run(["javac", "-proc:none", "-cp", classPath, "-d", classes, source]);
     await run(["jar", "--create", "--file", target, "--main-class", mainClass, "-C", classes, "."]);
+  });
+}
+
+/** Adds the connector and its client to a program, under other package names. These have the same length, so class files stay valid. */
+export async function withRelocatedConnector(programJar: string): Promise<string> {
+  const relocate = (text: string) =>
+    text
+      .replace(/org(.)apache\1kafka/g, "org$1shaded$1kafka")
+      .replace(/com(.)hazelcast\1jet\1kafka/g, "own$1hazelcast$1jet$1kafka");
+  const connector = await kafkaConnector();
+  return await cachedPath("kafka-relocated", contentKey([connector], [programJar]), ".jar", async (target) => {
+    const files = {
+      ...unzipSync(readFileSync(connector), { filter: ({ name }) => relocate(name) !== name }),
+      ...unzipSync(readFileSync(programJar)),
+    };
+    const relocated = Object.entries(files)
+      .filter(([name]) => !name.endsWith("/"))
+      .map(([name, bytes]) => [relocate(name), Buffer.from(relocate(Buffer.from(bytes).toString("latin1")), "latin1")]);
+    writeFileSync(target, zipSync(Object.fromEntries(relocated), { level: 1 }));
   });
 }
 

@@ -1,11 +1,14 @@
-/** Compares the sources that the launcher reports with those that really miss a record while their job is suspended. */
+/** Compares the sources that the launcher reports with those that really miss a record while their job is suspended, on a member without the patch. */
 
 import { afterAll, expect, test } from "vitest";
 import { engineJobs, jar, signal } from "../launcher/deployments.ts";
 import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
 import { kafkaConnector, kafkaProgramJar } from "./local-kafka.ts";
 
-const { rig, stop } = await startKafkaRig({ size: 1, javaOptions: frugalJavaOptions });
+const { rig, stop } = await startKafkaRig({
+  size: 1,
+  javaOptions: [...frugalJavaOptions, "-Djetoperator.kafkaPositions=false"],
+});
 const connections = { connection_unset: [], connection_earliest: ["'auto.offset.reset'='earliest'"] };
 const sources = ["unset", "latest", "earliest", "projected", ...Object.keys(connections)].sort();
 
@@ -56,5 +59,8 @@ test("the preparation names the sinks whose transactions would expire", { timeou
     imageFiles: { [jar.path]: await kafkaProgramJar("TransactionalSinks") },
     libraries: [await kafkaConnector()],
   });
-  expect(report.risks).toEqual(["unset", "connection"].map((stage) => ({ stage, kind: "KafkaTransactionTimeout" })));
+  expect(report.risks).toEqual([
+    ...["unset", "connection"].map((stage) => ({ stage, kind: "KafkaDefaultTimeout" })),
+    { stage: "hasty", kind: "KafkaTransactionTimeout" },
+  ]);
 });

@@ -6,8 +6,11 @@ import type { Case } from "../../restarts/cases.ts";
 import { cases } from "../../restarts/generate.ts";
 import { startRig } from "../../restarts/rig.ts";
 import { runCase } from "../../restarts/run-case.ts";
+import { startLocalKafka } from "../kafka/local-kafka.ts";
 
 const version = "5.7.0";
+const kafka = await startLocalKafka();
+afterAll(() => kafka[Symbol.dispose]());
 const rig = await startRig(version);
 afterAll(() => rig[Symbol.asyncDispose]());
 await rig.send({ do: "resize", members: 2 });
@@ -38,13 +41,32 @@ const defects: readonly { defect: string; duty: string; isCandidate: (testCase: 
     duty: "patchWindows",
     isCandidate: ({ job, predecessor }) => job.source === "addTimestamps" && predecessor?.hasTimestamps === false,
   },
+  {
+    defect: "a group's offsets that are ahead of the job",
+    duty: "kafkaCommits",
+    isCandidate: ({ job, restarts }) =>
+      job.consumer?.hasGroup === true && restarts.some(({ kind }) => kind === "repair"),
+  },
+  {
+    defect: "skipped records of unread partitions",
+    duty: "kafkaPositions",
+    isCandidate: ({ job }) => job.source === "kafka" && job.consumer?.offsetReset === "latest",
+  },
+  {
+    defect: "a transaction that expires",
+    duty: "kafkaTransactions",
+    isCandidate: ({ job, restarts }) =>
+      job.hasLongInterval === true && restarts.some(({ kind }) => kind === "longLull"),
+  },
 ];
 
 test.each(defects)("generated jobs find $defect", async ({ duty, isCandidate }) => {
   const setDuty = async (isOn: boolean) => void (await rig.send({ do: "setDuty", duty, isOn }));
   onTestFinished(() => setDuty(true));
   await setDuty(false);
-  const found = await firstInexact(generated.filter((each) => each.job.source !== "kafka" && isCandidate(each)));
+  const found = await firstInexact(
+    generated.filter((each) => (each.job.source !== "kafka" || duty.startsWith("kafka")) && isCandidate(each)),
+  );
   expect(found).toBeDefined();
   console.log(`Case ${generated.indexOf(found!) + 1} fails without ${duty}.`);
   await setDuty(true);
@@ -55,7 +77,8 @@ test.each(defects)("generated jobs find $defect", async ({ duty, isCandidate }) 
 async function firstInexact(candidates: readonly Case[]): Promise<Case | undefined> {
   for (const testCase of candidates) {
     const { warnings, differences } = await runCase(rig, testCase, 15_000);
-    if (warnings.length === 0 && /^(missing|unexpected)/.test(differences[0] ?? "")) return testCase;
+    if (warnings.length === 0 && /^(missing|unexpected)|ProducerFenced|InvalidProducerEpoch/.test(differences[0] ?? ""))
+      return testCase;
   }
   return undefined;
 }

@@ -86,6 +86,7 @@ describe.each(enginesToTest())("on %s", (version) => {
       { sink: "merging", source: "merged", lag: 1, stage: { kind: "rolling", key: "string", aggregate: "count" } },
       { sink: "list" },
       { sink: "map" },
+      { sink: "kafka" },
       { ...sql, steps: ["lookup"] },
       { ...sql, stage: { kind: "join", type: "LEFT", on: "key", within: 5 } },
     ];

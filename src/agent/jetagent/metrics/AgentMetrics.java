@@ -11,8 +11,11 @@ import jetagent.results.SnapshotWriterPatch;
 /** Tells the operator about the agent through the engine's own metrics, which need no further port. */
 public final class AgentMetrics {
     static final String PREFIX = "jetOperator";
-    /** The agent of operator 0.3.0 counts as version 1, and publishes no metrics. Version 3 collects garbage on request. */
-    private static final long VERSION = 4;
+    /**
+     * The agent of operator 0.3.0 counts as version 1, and publishes no metrics. Version 3 collects garbage on request, and
+     * version 5 keeps the positions and transactions of Kafka jobs.
+     */
+    private static final long VERSION = 5;
 
     private AgentMetrics() {}
 

@@ -1,5 +1,6 @@
 package jetagent.results;
 
+import com.hazelcast.jet.config.ProcessingGuarantee;
 import com.hazelcast.jet.core.Processor;
 import com.hazelcast.jet.impl.execution.ProcessorTasklet;
 import com.hazelcast.jet.impl.processor.ProcessorWrapper;
@@ -43,6 +44,10 @@ public final class ProcessorPatches {
                 Duty.ORDER_TIMEOUTS,
                 Duty.JOURNAL_WATERMARKS,
                 Duty.KAFKA_WATERMARKS,
+                Duty.KAFKA_COMMITS,
+                Duty.KAFKA_POSITIONS,
+                Duty.KAFKA_GAPS,
+                Duty.KAFKA_TRANSACTIONS,
                 Duty.PATCH_WINDOWS);
     }
 
@@ -75,8 +80,6 @@ public final class ProcessorPatches {
                 return mayOrder(original, context) ? UpdateMapP.wrap(original) : original;
             case "com.hazelcast.jet.impl.connector.StreamEventJournalP":
                 return Duty.JOURNAL_WATERMARKS.isEnabled() ? StreamEventJournalP.wrap(original) : original;
-            case "com.hazelcast.jet.kafka.impl.StreamKafkaP":
-                return Duty.KAFKA_WATERMARKS.isEnabled() ? new StreamKafkaP(original) : original;
             case "com.hazelcast.jet.impl.processor.TransformStatefulP":
                 return Duty.ORDER_TIMEOUTS.isEnabled() ? TransformStatefulP.wrap(original) : original;
             case "com.hazelcast.jet.impl.processor.SlidingWindowP":
@@ -90,7 +93,24 @@ public final class ProcessorPatches {
                         ? NewStagePatch.AsyncTransformUsingServiceUnorderedP.wrap(original)
                         : original;
             default:
-                return original;
+                return wrapKafka(original, context);
         }
+    }
+
+    /** The job's JAR may contain the connector, even under another package name. */
+    private static Processor wrapKafka(Processor original, Processor.Context context)
+            throws ReflectiveOperationException {
+        String name = original.getClass().getName();
+        if (name.endsWith(".impl.StreamKafkaP")
+                && Stream.of(Duty.KAFKA_WATERMARKS, Duty.KAFKA_COMMITS, Duty.KAFKA_POSITIONS, Duty.KAFKA_ERRORS)
+                        .anyMatch(Duty::isEnabled)) {
+            return new StreamKafkaP(original);
+        }
+        if (name.endsWith(".impl.WriteKafkaP")
+                && context.processingGuarantee() == ProcessingGuarantee.EXACTLY_ONCE
+                && Duty.KAFKA_TRANSACTIONS.isEnabled()) {
+            return new WriteKafkaP(original);
+        }
+        return original;
     }
 }

@@ -2,61 +2,175 @@ package jetagent.results;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.hazelcast.jet.core.BroadcastKey;
 import com.hazelcast.jet.core.EventTimePolicy;
+import com.hazelcast.jet.core.Inbox;
+import com.hazelcast.jet.core.Outbox;
 import com.hazelcast.jet.core.Processor;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.Map;
+import jetagent.common.Duty;
 
 /**
- * Keeps a Kafka source from counting as idle before it knows its partitions. The engine waits only a second for them, and
- * then lets the other processors advance the watermark, so the first records of a slower one are dropped as late.
+ * Gives a Kafka source its {@link KafkaCommits} and {@link KafkaPositions}, and keeps it from counting as idle before it
+ * knows its partitions. The engine waits only a second for them, and then lets the other processors advance the watermark,
+ * so the first records of a slower one are dropped as late.
  */
 final class StreamKafkaP extends ProcessorPatch {
     /** A processor that cannot reach Kafka must not hold the windows open for good. */
     private static final long MAX_WAIT_NANOS = MILLISECONDS.toNanos(EventTimePolicy.DEFAULT_IDLE_TIMEOUT);
 
-    private final Method assignPartitions;
-    private final PrivateField<Map<?, ?>> partitions;
-    private final PrivateField<Long> nextMetadataCheck;
+    private final KafkaSource source;
+    private final KafkaCommits commits;
     private final long createdAt = System.nanoTime();
-    private boolean isWaiting = true;
+    private boolean isWaiting = Duty.KAFKA_WATERMARKS.isEnabled();
+    /** Null without the duty, or for a job without snapshots. */
+    private KafkaPositions positions;
+
+    private Outbox snapshot;
+    private boolean hasEngineSaved;
 
     StreamKafkaP(Processor original) throws ReflectiveOperationException {
         super(original);
-        assignPartitions = original.getClass().getDeclaredMethod("assignPartitions");
-        assignPartitions.setAccessible(true);
-        partitions = new PrivateField<>(original, "currentAssignment");
-        nextMetadataCheck = new PrivateField<>(original, "nextMetadataCheck");
+        source = new KafkaSource(original);
+        commits = new KafkaCommits(source);
+    }
+
+    @Override
+    protected Outbox wrapOutbox(Outbox outbox) {
+        return new WithoutEnginesPositions(outbox);
+    }
+
+    @Override
+    protected void initWrapper(Outbox outbox, Context context) {
+        snapshot = outbox;
+        if (context.snapshottingEnabled() && Duty.KAFKA_POSITIONS.isEnabled()) {
+            // If this job fails before its first snapshot, the next revision finds its start in the group.
+            positions = new KafkaPositions(source, context, findGaps(context), commits::commit);
+        }
+        try {
+            if (context.snapshottingEnabled() && Duty.KAFKA_COMMITS.isEnabled()) {
+                commits.replaceAutomaticCommits(context);
+            }
+        } catch (ReflectiveOperationException | RuntimeException unsupported) {
+            context.logger().warning("This source commits records that no snapshot holds.", unsupported);
+        }
+        try {
+            if (Duty.KAFKA_ERRORS.isEnabled()) {
+                UnreadableRecords.nameInErrors(getWrapped());
+            }
+        } catch (ReflectiveOperationException | RuntimeException unsupported) {
+            context.logger().warning("The errors of this source do not name their record.", unsupported);
+        }
+    }
+
+    private KafkaGaps findGaps(Context context) {
+        try {
+            return Duty.KAFKA_GAPS.isEnabled() ? new KafkaGaps(source, context) : null;
+        } catch (ReflectiveOperationException | RuntimeException unsupported) {
+            context.logger().warning("This source does not notice if Kafka deletes unread records.", unsupported);
+            return null;
+        }
     }
 
     @Override
     public boolean complete() {
         if (isWaiting) {
             if (lacksMetadata()) {
-                requestMetadata();
+                source.requestMetadata();
             }
             isWaiting = lacksMetadata() && System.nanoTime() - createdAt < MAX_WAIT_NANOS;
+        }
+        if (positions != null) {
+            positions.update(Duration.ZERO);
         }
         return !isWaiting && super.complete();
     }
 
-    /** The engine schedules the next check only after a response. A restored processor has its partitions without one. */
+    /** A restored processor has its partitions without asking. */
     private boolean lacksMetadata() {
-        return partitions.get().isEmpty() && nextMetadataCheck.get() == Long.MIN_VALUE;
+        return source.partitions().isEmpty() && !source.hasMetadata();
     }
 
-    private void requestMetadata() {
-        try {
-            assignPartitions.invoke(getWrapped());
-        } catch (InvocationTargetException failure) {
-            Throwable cause = failure.getCause();
-            if (cause instanceof Error) {
-                throw (Error) cause;
+    @Override
+    public boolean saveToSnapshot() {
+        if (positions == null) {
+            return super.saveToSnapshot();
+        }
+        if (!hasEngineSaved) {
+            positions.awaitPositionsOnce();
+            if (!super.saveToSnapshot()) {
+                return false;
             }
-            throw cause instanceof RuntimeException ? (RuntimeException) cause : new IllegalStateException(cause);
-        } catch (IllegalAccessException impossible) {
-            throw new IllegalStateException(impossible);
+            positions.beginSaving();
+        }
+        hasEngineSaved = !positions.saveTo(snapshot);
+        return !hasEngineSaved;
+    }
+
+    @Override
+    public boolean snapshotCommitPrepare() {
+        commits.prepare();
+        return super.snapshotCommitPrepare();
+    }
+
+    @Override
+    public boolean snapshotCommitFinish(boolean success) {
+        if (success) {
+            commits.commitPrepared();
+        }
+        return super.snapshotCommitFinish(success);
+    }
+
+    @Override
+    public void restoreFromSnapshot(Inbox inbox) {
+        if (positions != null) {
+            positions.noteRestored(inbox);
+        }
+        super.restoreFromSnapshot(inbox);
+    }
+
+    /** {@link KafkaPositions} saves every position itself, and has its own partition counts. */
+    private final class WithoutEnginesPositions implements Outbox {
+        private final Outbox outbox;
+
+        WithoutEnginesPositions(Outbox outbox) {
+            this.outbox = outbox;
+        }
+
+        @Override
+        @SuppressWarnings("unchecked")
+        public boolean offerToSnapshot(Object key, Object value) {
+            if (positions == null) {
+                return outbox.offerToSnapshot(key, value);
+            }
+            boolean isCounts = KafkaPositions.PARTITION_COUNTS.equals(((BroadcastKey<?>) key).key());
+            return !isCounts || outbox.offerToSnapshot(key, positions.initialCounts(((Map<String, ?>) value).keySet()));
+        }
+
+        @Override
+        public int bucketCount() {
+            return outbox.bucketCount();
+        }
+
+        @Override
+        public boolean offer(Object item) {
+            return outbox.offer(item);
+        }
+
+        @Override
+        public boolean offer(int ordinal, Object item) {
+            return outbox.offer(ordinal, item);
+        }
+
+        @Override
+        public boolean offer(int[] ordinals, Object item) {
+            return outbox.offer(ordinals, item);
+        }
+
+        @Override
+        public boolean hasUnfinishedItem() {
+            return outbox.hasUnfinishedItem();
         }
     }
 }

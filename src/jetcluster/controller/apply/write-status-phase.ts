@@ -1,6 +1,6 @@
 /** The phase of a reconcile that writes the status and emits the events for its changes. */
 
-import { beginsToReportLostEvents } from "../../../api/common/lost-events-message.ts";
+import { newlyReportedLosses } from "../../../api/common/lost-events-message.ts";
 import { jetClusterResource } from "../../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { statusFieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
@@ -42,8 +42,8 @@ export async function publishStatus(
 function recordJobLossEvents({ events }: ReconcilerDependencies, cluster: JetCluster, status: JetClusterStatus): void {
   const findJobsHealthy = (of?: JetClusterStatus) => of?.conditions?.find(({ type }) => type === "JobsHealthy");
   const now = findJobsHealthy(status);
-  if (now && beginsToReportLostEvents(findJobsHealthy(cluster.status)?.message, now.message))
-    events.record({ involved: cluster, type: "Warning", reason: "JournalOverflowed", message: now.message });
+  for (const reason of newlyReportedLosses(findJobsHealthy(cluster.status)?.message, now?.message))
+    events.record({ involved: cluster, type: "Warning", reason, message: now?.message ?? "" });
   if (now?.reason !== "SnapshotIncomplete" || findJobsHealthy(cluster.status)?.reason === now.reason) return;
   events.record({ involved: cluster, type: "Warning", reason: now.reason, message: now.message });
 }

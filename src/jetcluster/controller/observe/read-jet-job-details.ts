@@ -117,6 +117,7 @@ function buildJobFacts(
     recordedAt: record?.timestamp,
     snapshotsOverdueSince: snapshotsOverdueSince(job, config, record, now),
     lostEvents: details?.lostEvents,
+    lostOutput: details?.lostOutput,
     lastActive: undefined,
     completeness: completeness ?? { kind: "Small", chunks: 0 },
   };

@@ -4,6 +4,7 @@ import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetClusterStatus, MemberStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { lacksJobClassesPatch } from "../model/jobs/job-classes-patch.ts";
+import { lacksKafkaPatch } from "../model/jobs/kafka-patch.ts";
 import { isJoining, isLiteMember } from "../model/membership/group-members-by-view.ts";
 import type { MemberFacts } from "../model/membership/member-facts.ts";
 import { placementInUse } from "../model/pods/pod-zone-and-public-address.ts";
@@ -28,6 +29,7 @@ export function memberStatuses(assessment: Assessment): MemberStatus[] {
         safe: facts.safe && facts.migrations === 0,
       }),
       ...(lacksJobClassesPatch(assessment.context, pod) && { lacksJobClassesPatch: true }),
+      ...(lacksKafkaPatch(assessment.context, pod) && { lacksKafkaPatch: true }),
     };
   });
 }

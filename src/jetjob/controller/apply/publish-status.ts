@@ -1,5 +1,5 @@
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
-import { beginsToReportLostEvents } from "../../../api/common/lost-events-message.ts";
+import { newlyReportedLosses } from "../../../api/common/lost-events-message.ts";
 import { statusFieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../../api/jetjob/labels-annotations-and-names.ts";
@@ -52,7 +52,7 @@ export async function publishStatus(context: EffectContext, step: JobStep, publi
   endStatusDelay(state);
   rememberPatch(state, jetJob, written);
   recordStalledEvent(context, status);
-  recordOverflowEvent(context, status);
+  recordLossEvents(context, status);
   recordLateEvents(context, status);
   const message = jetJob.status?.flow?.state === "NoInput" ? undefined : describeMissingInput(status.flow);
   if (message) deps.events.record({ involved: jetJob, type: "Warning", reason: "NoInput", message });
@@ -67,10 +67,10 @@ export function isShortLived(observation: JobObservation, step: JobStep): boolea
   return check === "ClusterUnavailable" || (isReplacingJob(observation) && replacementWaits.includes(check));
 }
 
-function recordOverflowEvent({ deps, observation: { jetJob } }: EffectContext, status: JetJobStatus): void {
+function recordLossEvents({ deps, observation: { jetJob } }: EffectContext, status: JetJobStatus): void {
   const message = findCondition({ status }, "Ready")?.message ?? "";
-  if (!beginsToReportLostEvents(findCondition(jetJob, "Ready")?.message, message)) return;
-  deps.events.record({ involved: jetJob, type: "Warning", reason: "JournalOverflowed", message });
+  for (const reason of newlyReportedLosses(findCondition(jetJob, "Ready")?.message, message))
+    deps.events.record({ involved: jetJob, type: "Warning", reason, message });
 }
 
 function recordLateEvents({ deps, observation: { jetJob } }: EffectContext, { flow }: JetJobStatus): void {

@@ -145,6 +145,7 @@ function clusterFacts(
     doubtfulSnapshots: Object.fromEntries(doubts),
     backupFoundDamage: status?.lastBackupFailure?.reason === "SnapshotIncomplete",
     lacksJobClassesPatch: status?.members?.some((member) => member.lacksJobClassesPatch) === true,
+    lacksKafkaPatch: status?.members?.some((member) => member.lacksKafkaPatch) === true,
     memory: status?.memory && {
       members: status.memory.members,
       backupCount: spec.backupCount,

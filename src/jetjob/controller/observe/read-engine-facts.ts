@@ -121,6 +121,7 @@ function engineJob(job: Job, details: RawDetails | undefined, now: number): Engi
       hasUnfinishedSnapshot: hasUnfinishedSnapshot(record),
       snapshotsOverdueSince: snapshotsOverdueSince(job, config, record, now),
       lostEvents: details.lostEvents,
+      lostOutput: details.lostOutput,
     },
   };
 }

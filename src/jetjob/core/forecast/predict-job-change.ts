@@ -124,6 +124,6 @@ function listNotes(inputs: JobForecastInputs, context: JobContext | undefined): 
     job?.completed &&
       !rollout &&
       "the job has completed, and does not run again until its program or startFrom changes",
-    describeSkippedInput(jetJob.spec, program),
+    cluster.status?.members?.some((member) => member.lacksKafkaPatch) && describeSkippedInput(jetJob.spec, program),
   ].filter((note) => typeof note === "string");
 }

@@ -59,6 +59,8 @@ export interface ClusterFacts extends ClusterForJobs {
   readonly backupFoundDamage?: boolean;
   /** It comes from the status, so only messages may use it. */
   readonly lacksJobClassesPatch?: boolean;
+  /** It comes from the status, and decides only which findings apply. */
+  readonly lacksKafkaPatch?: boolean;
   /** Absent if the members' heap use is unknown. */
   readonly memory?:
     | { readonly members: readonly MemberHeap[]; readonly backupCount: number; readonly heapPercent: number }
@@ -134,6 +136,8 @@ export interface JobDetails {
   readonly snapshotsOverdueSince?: Millis | undefined;
   /** The events that left a journal before the job read them. Absent if none were reported in the last hour. */
   readonly lostEvents?: number | undefined;
+  /** The records that Kafka aborted after their snapshot. Absent if none were reported in the last hour. */
+  readonly lostOutput?: number | undefined;
 }
 
 interface JobSnapshot {

@@ -1,7 +1,7 @@
 /** The conditions of a JetJob. Reconciling and Stalled follow the kstatus convention that True is the abnormal state. */
 
 import { conditionEntry, waitDeadlineMillis } from "../../../api/common/condition-and-blocker-entries.ts";
-import { describeLostEvents } from "../../../api/common/lost-events-message.ts";
+import { describeLostRecords } from "../../../api/common/lost-events-message.ts";
 import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { JobPhase } from "../../../api/jetjob/status.ts";
@@ -42,13 +42,12 @@ function ready(inputs: ConditionInputs): Result {
   if (isAtRest(inputs)) {
     if (phase === "Stable") {
       const restore = ledger.job?.restored ? ` It ${describeRestore(ledger.job.restored)}.` : "";
-      const lostEvents = inputs.owned?.details?.lostEvents;
-      const overflow = lostEvents ? ` ${describeLostEvents("the job", lostEvents)}` : "";
+      const losses = ["", ...describeLostRecords("the job", inputs.owned?.details ?? {})].join(" ");
       return {
         status: "True",
         reason: "Running",
         message:
-          `Revision ${ledger.job?.revision.number} is running.${restore}${overflow} ${describeFlowWarnings(flow) ?? ""}`.trimEnd(),
+          `Revision ${ledger.job?.revision.number} is running.${restore}${losses} ${describeFlowWarnings(flow) ?? ""}`.trimEnd(),
       };
     }
     if (phase === "Completed") {

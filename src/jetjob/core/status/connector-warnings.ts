@@ -5,14 +5,14 @@ import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation, Preparation } from "../model/observation.ts";
 import type { Program } from "../model/program.ts";
-import { type Acceptances, isFindingAccepted } from "../plan/checks/findings-accepted.ts";
+import { type Acceptances, acceptancesOn, isFindingAccepted } from "../plan/checks/findings-accepted.ts";
 import { type JobEffect, type JobEvent, warning } from "../plan/step/step.ts";
 
 type ConnectorWarning = JobEvent & { readonly message: string };
 
 /** Returns the event to record in addition to the step's own, once its effect has been executed. */
 export function connectorWarning(observation: JobObservation, effect: JobEffect): ConnectorWarning | undefined {
-  const { spec } = observation.jetJob;
+  const spec = acceptancesOn(observation.cluster, observation.jetJob.spec);
   if (effect.kind === "CreateHelper" && effect.task.task === "prepare")
     return inputWarning(describeSkippedInput(spec, effect.task.program));
   // The sources of a JAR are known only after its preparation.
@@ -34,10 +34,11 @@ function inputWarning(message: string | undefined): ConnectorWarning | undefined
 }
 
 const skippedInputRisk =
-  "records that arrive during an upgrade, a restart or a stop are skipped in Kafka partitions from which the job has never read";
+  "members lack the operator's current agent, so records that arrive during a restart are skipped in Kafka partitions from which the job has never read; " +
+  "restart the JetCluster to load that agent, except in HotRestart mode";
 
 const kind = "KafkaStartsAtLatest";
-const riskAndAcceptance = `${skippedInputRisk}; add "${kind}" to spec.acceptFindings`;
+const riskAndAcceptance = `${skippedInputRisk}; or add "${kind}" to spec.acceptFindings`;
 
 function unaccepted(spec: Acceptances, sources: readonly string[]): string[] {
   return sources.filter((stage) => !isFindingAccepted(spec, { kind, stage }));

@@ -6,7 +6,7 @@ import { numberedStages, type RestartRisk } from "../../../hazelcast/state-shape
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
 import type { JobObservation } from "../model/observation.ts";
-import { type Acceptances, openFindings } from "../plan/checks/findings-accepted.ts";
+import { type Acceptances, acceptancesOn, openFindings } from "../plan/checks/findings-accepted.ts";
 import { type JobEffect, type JobEvent, warning } from "../plan/step/step.ts";
 import { describeSkippedInput, describeSkippingSources } from "./connector-warnings.ts";
 
@@ -16,10 +16,12 @@ type SubmitEffect = Extract<JobEffect, { kind: "Submit" }>;
 /** Returns the events to record in addition to the step's own, once its effect has been executed. */
 export function programWarnings({ cluster, jetJob }: JobObservation, effect: JobEffect): ProgramWarning[] {
   if (effect.kind !== "Submit") return [];
-  const risks = describeFindings(jetJob.spec, effect.preparation.risks).map(({ reason, message }) => ({
-    ...warning(reason),
-    message,
-  }));
+  const risks = describeFindings(acceptancesOn(cluster, jetJob.spec), effect.preparation.risks).map(
+    ({ reason, message }) => ({
+      ...warning(reason),
+      message,
+    }),
+  );
   return [...risks, ...unnamedStages(effect), ...(cluster?.lacksJobClassesPatch ? unprotectedClasses(effect) : [])];
 }
 

@@ -9,6 +9,7 @@ import type { JobLedger } from "../ledger/ledger.ts";
 import { recoverLedger } from "../ledger/recover-ledger.ts";
 import { deletionPolicyInEffect } from "../model/deletion-policy.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";
+import { acceptancesOn } from "../plan/checks/findings-accepted.ts";
 import type { JobBlocker, JobStep } from "../plan/step/step.ts";
 import { jobConditions } from "./conditions.ts";
 import { flowStatus, refreshMillis } from "./flow-status.ts";
@@ -39,7 +40,7 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     phase,
     ...(jobStatus && { jobStatus }),
     ...describeLedger(ledger),
-    ...lastingWarnings(jetJob.spec, ledger),
+    ...lastingWarnings(acceptancesOn(observation.cluster, jetJob.spec), ledger),
     ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),
     ...(flow && { flow }),

@@ -59,6 +59,8 @@ public final class RestartRisks {
             for (Stage stage : stages) {
                 search.add(
                         stage, "KafkaTransactionTimeout", () -> TransactionalSinks.outlastsKafkaTimeout(stage, config));
+                search.add(
+                        stage, "KafkaDefaultTimeout", () -> TransactionalSinks.needsAgentsKafkaTimeout(stage, config));
                 search.add(stage, "JdbcWithoutXa", () -> TransactionalSinks.lacksXa(stage));
             }
             return null;

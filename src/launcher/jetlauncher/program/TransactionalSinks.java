@@ -13,6 +13,8 @@ import javax.sql.XADataSource;
 final class TransactionalSinks {
     private static final String KAFKA_TIMEOUT = "transaction.timeout.ms";
     private static final long DEFAULT_KAFKA_TIMEOUT_MILLIS = 60_000;
+    /** What the agent sets in its place, if the brokers have their default limit. */
+    private static final long AGENT_KAFKA_TIMEOUT_MILLIS = 900_000;
 
     private TransactionalSinks() {}
 
@@ -32,11 +34,19 @@ final class TransactionalSinks {
         return false;
     }
 
+    static boolean outlastsKafkaTimeout(Stage sink, JobConfig config) {
+        return outlasts(sink, config, AGENT_KAFKA_TIMEOUT_MILLIS);
+    }
+
+    static boolean needsAgentsKafkaTimeout(Stage sink, JobConfig config) {
+        return outlasts(sink, config, DEFAULT_KAFKA_TIMEOUT_MILLIS) && !outlastsKafkaTimeout(sink, config);
+    }
+
     /**
      * A transaction is open from one snapshot until the next has ended, so the interval must leave time for a snapshot.
      * The settings of a data connection are not known here.
      */
-    static boolean outlastsKafkaTimeout(Stage sink, JobConfig config) {
+    private static boolean outlasts(Stage sink, JobConfig config, long timeoutIfUnset) {
         if (sink.parts.stream().noneMatch(part -> Stage.origin(part).contains(".WriteKafkaP") && isExactlyOnce(part)))
             return false;
         long timeout = sink.parts.stream()
@@ -44,7 +54,7 @@ final class TransactionalSinks {
                 .mapToLong(part -> Long.parseLong(
                         ((Properties) part).get(KAFKA_TIMEOUT).toString().trim()))
                 .findFirst()
-                .orElse(DEFAULT_KAFKA_TIMEOUT_MILLIS);
+                .orElse(timeoutIfUnset);
         return config.getSnapshotIntervalMillis() * 4 > timeout * 3;
     }
 

@@ -1,6 +1,10 @@
 import com.hazelcast.core.Hazelcast;
+import com.hazelcast.jet.Job;
+import com.hazelcast.jet.Util;
 import com.hazelcast.jet.config.JobConfig;
 import com.hazelcast.jet.config.ProcessingGuarantee;
+import com.hazelcast.jet.impl.AbstractJobProxy;
+import com.hazelcast.jet.kafka.KafkaSinks;
 import com.hazelcast.jet.kafka.KafkaSources;
 import com.hazelcast.jet.pipeline.*;
 import java.util.*;
@@ -11,6 +15,7 @@ import org.apache.kafka.common.serialization.*;
 /** Writes topics and submits jobs that read them. It runs inside a test member. */
 public class KafkaJobs {
     private static final Map<String, Integer> WRITTEN = new HashMap<>();
+    private static final Set<String> SLOW = Collections.synchronizedSet(new HashSet<>());
 
     public static Object run(String[] command) throws Exception {
         switch (command[0]) {
@@ -20,6 +25,15 @@ public class KafkaJobs {
                 }
             case "write":
                 return write(command[1], Integer.parseInt(command[2]), command[3].equals("null") ? null : command[3], command.length > 4);
+            case "transaction":
+                try (Producer<Integer, String> producer =
+                        new KafkaProducer<>(settings("transactional.id=closed"), new IntegerSerializer(), new StringSerializer())) {
+                    producer.initTransactions();
+                    producer.beginTransaction();
+                    producer.send(new ProducerRecord<>(command[1], 0, "x"));
+                    producer.commitTransaction();
+                    return "committed";
+                }
             case "grow":
                 try (Admin admin = Admin.create(settings())) {
                     return admin.createPartitions(Map.of(command[1], NewPartitions.increaseTo(Integer.parseInt(command[2])))).all().get();
@@ -30,6 +44,22 @@ public class KafkaJobs {
                 try (Admin admin = Admin.create(settings())) {
                     return admin.listTransactions().all().get().size();
                 }
+            case "timeouts":
+                return transactionTimeouts(command[1]);
+            case "committed":
+                try (Admin admin = Admin.create(settings())) {
+                    return admin.listConsumerGroupOffsets(command[1]).partitionsToOffsetAndMetadata().get().values().stream()
+                            .mapToLong(each -> each.offset())
+                            .sum();
+                }
+            case "crash":
+                Job crashing = Hazelcast.getAllHazelcastInstances().iterator().next().getJet().getJob(Util.idFromString(command[1]));
+                ((AbstractJobProxy<?, ?>) crashing).restart(false);
+                return "restarted";
+            case "duty":
+                return System.setProperty("jetoperator." + command[1], command[2]);
+            case "copy":
+                return copy(command[1], Long.parseLong(command[2]), Arrays.copyOfRange(command, 3, command.length));
             case "cancel":
                 Hazelcast.getAllHazelcastInstances().iterator().next().getJet().getJobs().stream()
                         .filter(job -> !job.getStatus().isTerminal())
@@ -98,6 +128,40 @@ public class KafkaJobs {
         if (snapshot != null) {
             config.setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE).setInitialSnapshotName(snapshot.isEmpty() ? null : snapshot);
         }
+        return Hazelcast.getAllHazelcastInstances().iterator().next().getJet().newJob(pipeline, config).getIdString();
+    }
+
+    private static Object transactionTimeouts(String jobId) throws Exception {
+        try (Admin admin = Admin.create(settings())) {
+            List<String> ids = new ArrayList<>();
+            for (TransactionListing each : admin.listTransactions().all().get()) {
+                if (each.transactionalId().contains(jobId) && each.state() != TransactionState.EMPTY) ids.add(each.transactionalId());
+            }
+            Set<Long> timeouts = new TreeSet<>();
+            admin.describeTransactions(ids).all().get().values().forEach(each -> timeouts.add(each.transactionTimeoutMs()));
+            return timeouts;
+        }
+    }
+
+    /** Copies a topic to TOPIC_out. The first record "slow" delays the next snapshot of another sink by ten seconds. */
+    private static String copy(String topic, long snapshotMillis, String... more) {
+        Properties settings = settings(more);
+        settings.put("auto.offset.reset", "earliest");
+        settings.put("key.deserializer", IntegerDeserializer.class.getName());
+        settings.put("value.deserializer", StringDeserializer.class.getName());
+        settings.put("key.serializer", IntegerSerializer.class.getName());
+        settings.put("value.serializer", StringSerializer.class.getName());
+        Pipeline pipeline = Pipeline.create();
+        StreamStage<Map.Entry<Integer, String>> input =
+                pipeline.readFrom(KafkaSources.<Integer, String>kafka(settings, topic)).withoutTimestamps().setLocalParallelism(1);
+        input.writeTo(KafkaSinks.kafka(settings, topic + "_out")).setLocalParallelism(1);
+        input.writeTo(SinkBuilder.sinkBuilder("slow", context -> 0)
+                .<Map.Entry<Integer, String>>receiveFn((state, item) -> pause(item.getValue().equals("slow") && SLOW.add(topic) ? 10_000 : 0))
+                .build());
+        JobConfig config = new JobConfig()
+                .setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE)
+                .setSnapshotIntervalMillis(snapshotMillis)
+                .setSuspendOnFailure(true);
         return Hazelcast.getAllHazelcastInstances().iterator().next().getJet().newJob(pipeline, config).getIdString();
     }
 

@@ -15,6 +15,9 @@ public class TransactionalSinks {
         patient.put("transaction.timeout.ms", 900_000);
         items.writeTo(KafkaSinks.kafka(new Properties(), "out")).setName("unset");
         items.writeTo(KafkaSinks.kafka(DataConnectionRef.dataConnectionRef("any"), "out")).setName("connection");
+        Properties hasty = new Properties();
+        hasty.put("transaction.timeout.ms", "60000");
+        items.writeTo(KafkaSinks.kafka(hasty, "out")).setName("hasty");
         items.writeTo(KafkaSinks.kafka(patient, "out"));
         items.writeTo(KafkaSinks.kafka(new Properties()).toRecordFn(item -> new ProducerRecord<>("out", item)).exactlyOnce(false).build());
         Hazelcast.bootstrappedInstance().getJet().newJob(pipeline);

@@ -5,6 +5,7 @@ import static com.hazelcast.jet.pipeline.JournalInitialPosition.START_FROM_OLDES
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.function.PredicateEx;
 import com.hazelcast.internal.json.JsonArray;
+import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.internal.json.JsonValue;
 import com.hazelcast.jet.pipeline.Pipeline;
 import com.hazelcast.jet.pipeline.Sinks;
@@ -27,20 +28,24 @@ import java.util.function.Consumer;
 /** The events of one run, and the sources that read them. One job runs at a time, so its members can share static fields. */
 final class Input {
     private static final List<Event> WRITTEN = Collections.synchronizedList(new ArrayList<>());
-    static final Set<Long> READ = ConcurrentHashMap.newKeySet();
+    private static final Set<Long> READ = ConcurrentHashMap.newKeySet();
 
     private final HazelcastInstance member;
     private final String kind;
     private final IMap<Integer, Event> journal;
-    private final Topic topic;
+    private final String name;
+    /** Null for other sources. */
+    final Topic topic;
 
-    Input(HazelcastInstance member, String name, String kind) throws Exception {
+    Input(HazelcastInstance member, String name, String kind, JsonObject consumer) throws Exception {
+        this.name = name;
         this.member = member;
         this.kind = kind;
         journal = kind.endsWith("ournal") ? member.getMap(name + "_journal") : null;
-        topic = kind.endsWith("afka")
-                ? new Topic(name, kind.equals("slowKafka") ? Topic.slowBootstrapServer() : Topic.BROKER)
-                : null;
+        if (kind.equals("slowKafka")) {
+            consumer.set("bootstrap.servers", Topic.slowBootstrapServer());
+        }
+        topic = kind.endsWith("afka") ? new Topic(name, consumer) : null;
         if (kind.equals("sharedJournal")) {
             addFilteringReader();
         }
@@ -92,8 +97,8 @@ final class Input {
         }
     }
 
-    boolean isRead() {
-        return READ.size() == WRITTEN.size();
+    boolean isRead(RunningJob job) throws ReflectiveOperationException {
+        return topic != null ? topic.isReadBy(job.kafkaConsumers()) : READ.size() == WRITTEN.size();
     }
 
     /** A negative lag means that the job has no timestamps. */
@@ -169,7 +174,7 @@ final class Input {
         if (journal != null) {
             journal.destroy();
         } else if (topic != null) {
-            topic.delete();
+            Topic.delete(name);
         }
     }
 }

@@ -1,8 +1,11 @@
 package restarts;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.jet.datamodel.KeyedWindowResult;
 import com.hazelcast.jet.datamodel.WindowResult;
+import com.hazelcast.jet.kafka.KafkaSinks;
 import com.hazelcast.jet.pipeline.Sink;
 import com.hazelcast.jet.pipeline.SinkBuilder;
 import com.hazelcast.jet.pipeline.Sinks;
@@ -26,12 +29,15 @@ final class Output {
     private final String name;
     private final String kind;
     private final File directory;
+    /** Null for other sinks. */
+    private final CommittedRecords topic;
 
-    Output(HazelcastInstance member, String name, String kind) throws IOException {
+    Output(HazelcastInstance member, String name, String kind) throws Exception {
         this.member = member;
         this.name = name;
         this.kind = kind;
         directory = Files.createTempDirectory(name).toFile();
+        topic = kind.equals("kafka") ? new CommittedRecords(name) : null;
         RECEIVED.clear();
     }
 
@@ -53,6 +59,12 @@ final class Output {
                 return Sinks.mapWithEntryProcessor(name, Output::key, result -> append(value(result)));
             case "slowEntryProcessor":
                 return Sinks.mapWithEntryProcessor(name, Output::key, result -> slowly(append(value(result))));
+            case "kafka":
+                return KafkaSinks.kafka(
+                        Topic.settings(),
+                        name,
+                        result -> 0L,
+                        result -> line(result).getBytes(UTF_8));
             case "files":
                 return Sinks.filesBuilder(directory.getPath())
                         .toStringFn(Output::line)
@@ -97,6 +109,9 @@ final class Output {
     List<String> read() throws IOException {
         List<String> lines = new ArrayList<>(RECEIVED);
         lines.addAll(member.getList(name));
+        if (topic != null) {
+            lines.addAll(topic.read());
+        }
         member.getMap(name).entrySet().forEach(entry -> lines.add(entry.getKey() + "=" + entry.getValue()));
         for (File file : directory.listFiles(each -> !each.getName().endsWith(".tmp"))) {
             lines.addAll(Files.readAllLines(file.toPath()));
@@ -107,5 +122,8 @@ final class Output {
     void close() {
         member.getMap(name).destroy();
         member.getList(name).destroy();
+        if (topic != null) {
+            topic.close();
+        }
     }
 }

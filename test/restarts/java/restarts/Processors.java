@@ -8,6 +8,7 @@ import com.hazelcast.jet.core.Processor;
 import com.hazelcast.jet.impl.processor.ProcessorWrapper;
 import java.io.IOException;
 import java.lang.reflect.Modifier;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -32,15 +33,23 @@ final class Processors {
     static void recordUse(JetInstance member) throws ReflectiveOperationException {
         for (Object execution :
                 ((Map<?, ?>) field(service(member, "jobExecutionService"), "executionContexts")).values()) {
-            for (Object tasklet : (List<?>) field(execution, "tasklets")) {
-                Object processor = field(tasklet, "processor", null);
-                while (processor != null) {
-                    USED.add(shortName(processor.getClass().getName()));
-                    processor =
-                            processor instanceof ProcessorWrapper ? ((ProcessorWrapper) processor).getWrapped() : null;
-                }
+            of(execution)
+                    .forEach(
+                            processor -> USED.add(shortName(processor.getClass().getName())));
+        }
+    }
+
+    /** Includes the wrappers and what they wrap. */
+    static List<Object> of(Object execution) throws ReflectiveOperationException {
+        List<Object> processors = new ArrayList<>();
+        for (Object tasklet : ((List<?>) field(execution, "tasklets")).toArray()) {
+            Object processor = field(tasklet, "processor", null);
+            while (processor != null) {
+                processors.add(processor);
+                processor = processor instanceof ProcessorWrapper ? ((ProcessorWrapper) processor).getWrapped() : null;
             }
         }
+        return processors;
     }
 
     static Set<String> inEngine() throws IOException {

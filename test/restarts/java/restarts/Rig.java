@@ -61,10 +61,17 @@ public final class Rig {
                 break;
             case "open":
                 String name = command.get("name").asString();
-                input = new Input(members.first(), name, command.get("source").asString());
+                input = new Input(
+                        members.first(),
+                        name,
+                        command.get("source").asString(),
+                        command.get("consumer").asObject());
                 output = new Output(
                         members.first(), name + "_results", command.get("sink").asString());
-                job = new RunningJob(members, name);
+                job = new RunningJob(
+                        members,
+                        name,
+                        command.get("hasLongInterval").asBoolean() ? 3_600_000 : RunningJob.SNAPSHOT_MILLIS);
                 break;
             case "defineSql":
                 members.first()
@@ -75,13 +82,20 @@ public final class Rig {
             case "write":
                 input.write(command.get("events").asArray());
                 break;
+            case "addPartition":
+                input.topic.addPartition();
+                break;
+            case "throwAt":
+                Topic.Thrower.IDS.add(command.get("id").asLong());
+                break;
             case "endInput":
                 input.end(command.get("time").asLong());
                 break;
             case "awaitInput":
-                job.await("the source to read its input", input::isRead);
+                job.await("the source to read its input", () -> input.isRead(job));
                 break;
             case "close":
+                Topic.Thrower.IDS.clear();
                 job.close();
                 input.close();
                 output.close();

@@ -30,15 +30,17 @@ final class RunningJob {
     private static final int SETTLE_MILLIS =
             BuildInfoProvider.getBuildInfo().getVersion().startsWith("4.") ? 800 : 0;
 
-    private static final int SNAPSHOT_MILLIS = SETTLE_MILLIS + 150;
+    static final int SNAPSHOT_MILLIS = SETTLE_MILLIS + 150;
 
     private final Members members;
     private final String name;
     private final List<IMap<Object, Object>> exports = new ArrayList<>();
+    private final int snapshotMillis;
     private Job job;
     private long executionId;
 
-    RunningJob(Members members, String name) {
+    RunningJob(Members members, String name, int snapshotMillis) {
+        this.snapshotMillis = snapshotMillis;
         this.members = members;
         this.name = name;
     }
@@ -48,13 +50,18 @@ final class RunningJob {
         return name + "_" + exports.size();
     }
 
+    private boolean hasInitialSnapshot() {
+        return !exports.isEmpty() && !exports.get(exports.size() - 1).isEmpty();
+    }
+
     /** Returns the warnings that the launcher has for this pipeline. */
     List<String> submit(Pipeline pipeline) throws Exception {
         JobConfig config = new JobConfig()
                 .setName(revision())
                 .setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE)
-                .setSnapshotIntervalMillis(SNAPSHOT_MILLIS)
-                .setInitialSnapshotName(exports.isEmpty() ? null : revision());
+                .setSnapshotIntervalMillis(snapshotMillis)
+                .setSuspendOnFailure(true)
+                .setInitialSnapshotName(hasInitialSnapshot() ? revision() : null);
         List<String> warnings = RestartRisks.of(pipeline, config).stream()
                 .map(risk -> String.valueOf(risk.kind))
                 .collect(toList());
@@ -64,8 +71,8 @@ final class RunningJob {
     }
 
     List<String> submitSql(String statement) throws Exception {
-        String options = "'processingGuarantee'='exactlyOnce', 'suspendOnFailure'='false', 'snapshotIntervalMillis'='"
-                + SNAPSHOT_MILLIS + "'" + (exports.isEmpty() ? "" : ", 'initialSnapshotName'='" + revision() + "'");
+        String options = "'processingGuarantee'='exactlyOnce', 'suspendOnFailure'='true', 'snapshotIntervalMillis'='"
+                + snapshotMillis + "'" + (hasInitialSnapshot() ? ", 'initialSnapshotName'='" + revision() + "'" : "");
         members.first()
                 .getSql()
                 .execute("CREATE JOB " + revision() + " OPTIONS (" + options + ") AS " + statement)
@@ -82,6 +89,10 @@ final class RunningJob {
         switch (how) {
             case "suspend":
                 job.suspend();
+                await("the suspension", () -> job.getStatus() == SUSPENDED);
+                requireNoFailure();
+                return;
+            case "awaitFailure":
                 await("the suspension", () -> job.getStatus() == SUSPENDED);
                 return;
             case "export":
@@ -112,7 +123,11 @@ final class RunningJob {
                 .get(job.getId());
         IMap<Object, Object> copy =
                 members.first().getMap("__jet.exportedSnapshot." + name + "_" + (exports.size() + 1));
-        copy.putAll(members.first().getMap("__jet.snapshot." + job.getIdString() + "." + record.dataMapIndex()));
+        if (record.snapshotId() >= 0) {
+            copy.putAll(members.first().getMap("__jet.snapshot." + job.getIdString() + "." + record.dataMapIndex()));
+        } else if (hasInitialSnapshot()) {
+            copy.putAll(exports.get(exports.size() - 1));
+        }
         exports.add(copy);
         job.cancel();
     }
@@ -136,6 +151,21 @@ final class RunningJob {
         Thread.sleep(SETTLE_MILLIS);
     }
 
+    List<Object> kafkaConsumers() throws ReflectiveOperationException {
+        List<Object> consumers = new ArrayList<>();
+        for (JetInstance member : members.all()) {
+            Object execution = ((Map<?, ?>)
+                            field(Processors.service(member, "jobExecutionService"), "executionContexts"))
+                    .get(executionId);
+            for (Object processor : execution == null ? new ArrayList<>() : Processors.of(execution)) {
+                if (processor.getClass().getName().endsWith(".kafka.impl.StreamKafkaP")) {
+                    consumers.add(field(processor, "consumer"));
+                }
+            }
+        }
+        return consumers.contains(null) ? new ArrayList<>() : consumers;
+    }
+
     void await(String what, Callable<Boolean> condition) throws Exception {
         long start = System.nanoTime();
         while (!condition.call()) {
@@ -154,10 +184,10 @@ final class RunningJob {
         JobExecutionRecord record = members.first()
                 .<Long, JobExecutionRecord>getMap("__jet.executionRecords")
                 .get(job.getId());
-        // Some versions suspend a failed SQL job whatever its options say.
         if (record != null
                 && record.getSuspensionCause() != null
-                && record.getSuspensionCause().dueToError()) {
+                && record.getSuspensionCause().dueToError()
+                && !record.getSuspensionCause().errorCause().contains(Topic.Thrower.MESSAGE)) {
             throw new IllegalStateException(record.getSuspensionCause().errorCause());
         }
     }

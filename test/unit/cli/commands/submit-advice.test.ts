@@ -34,12 +34,11 @@ describe("the guarantee and the split-brain protection", () => {
 });
 
 describe("--accept-finding", () => {
-  test("fills spec.acceptFindings, and ends the warning of a dry run", async () => {
+  test("fills spec.acceptFindings", async () => {
     const names = ["KafkaStartsAtLatest:a", "StreamingInsert"];
     const flags = names.map((name) => `--accept-finding=${name}`);
-    const { printed, errors } = await submit(`CREATE MAPPING a TYPE Kafka; ${job}`, ...flags);
+    const { printed } = await submit(`CREATE MAPPING a TYPE Kafka; ${job}`, ...flags);
     expect(parse(printed).spec.acceptFindings).toEqual(names);
-    expect(errors).not.toContain("Warning");
   });
 
   test("lists the names after a mistake", async () => {

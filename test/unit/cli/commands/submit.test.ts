@@ -139,13 +139,6 @@ SHOW JOBS`;
     expect(errors).toContain("line 5: the query is skipped");
   });
 
-  test("gets the warning about skipped Kafka records in a dry run", async () => {
-    const script = "CREATE MAPPING sales TYPE Kafka; CREATE JOB a AS SINK INTO a SELECT * FROM sales";
-    const { printed, errors } = await submit("a.sql", script, "--dry-run");
-    expect(errors).toMatch(/^Warning: InputMayBeSkipped: .* for sales$/m);
-    expect(parse(printed).kind).toBe("JetJob");
-  });
-
   test.each([
     [`CREATE JOB a AS ${sink}\nCREATE JOB b AS ${sink}`, "a semicolon is missing before CREATE in line 2"],
     ["SELECT 1", "has no CREATE JOB"],

@@ -147,7 +147,9 @@ test("a completed job does not run again", () => {
   return expectPlan({}, 0, /nothing to do.*has completed/s);
 });
 
-test("names a Kafka mapping that can skip records", () => {
+test("names a Kafka mapping that can skip records on members without the patch", () => {
+  const members = [{ name: "orders-0", state: "Active", lacksKafkaPatch: true } as const];
+  api.objects["jetclusters"] = [cluster("orders", { members }, allowed)];
   store(jetJob("fraud"));
   const sql = { statement: "SINK INTO a SELECT * FROM b", mappings: ["CREATE OR REPLACE MAPPING b TYPE Kafka"] };
   return expectPlan({ jar: undefined, sql }, 0, /'auto\.offset\.reset'.*for\sb/s);

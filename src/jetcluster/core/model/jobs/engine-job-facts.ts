@@ -75,6 +75,8 @@ export interface JobFacts {
   readonly snapshotsOverdueSince?: Millis | undefined;
   /** The events that left a journal before the job read them. Absent if none were reported in the last hour. */
   readonly lostEvents?: number | undefined;
+  /** The records that Kafka aborted after their snapshot. Absent if none were reported in the last hour. */
+  readonly lostOutput?: number | undefined;
   /**
    * For a job that is neither running nor suspended: how long the operator has seen it in transition, and how long it
    * has made no progress. These are durations, because they are measured with a different clock than the observation's.

@@ -1,4 +1,4 @@
-import { describeLostEvents } from "../../../../api/common/lost-events-message.ts";
+import { describeLostRecords } from "../../../../api/common/lost-events-message.ts";
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
@@ -46,10 +46,9 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   const unhealthy = jobProblems(context);
   const losing = describeIncompleteSnapshots(context);
   const waiting = describeWaitingJobs(assessment);
-  const overflows = jobsWithoutDryRuns(context).flatMap((job) =>
-    job.lostEvents ? [describeLostEvents(`job ${nameAndId(job)}`, job.lostEvents)] : [],
-  );
-  const message = [gone, losing, ...unhealthy.map(sentence), ...waiting, ...overflows]
+  const jobs = jobsWithoutDryRuns(context);
+  const losses = jobs.flatMap((job) => describeLostRecords(`job ${nameAndId(job)}`, job));
+  const message = [gone, losing, ...unhealthy.map(sentence), ...waiting, ...losses]
     .filter((text) => text !== undefined)
     .join(" ");
   if (gone) return { type, status: "False", reason: "JobsVanished", message };
@@ -58,8 +57,9 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   if (unhealthy.length > 0) return { type, status: "False", reason: "JobsNotRunning", message };
   if (waiting.length > 0) return { type, status: "False", reason: "JobsWaiting", message };
   const again = describeJobsToSubmit(assessment);
-  if (again) return { type, status: "False", reason: "JobsToSubmit", message: [again, ...overflows].join(" ") };
-  if (overflows.length > 0) return { type, status: "False", reason: "JournalOverflowed", message };
+  if (again) return { type, status: "False", reason: "JobsToSubmit", message: [again, ...losses].join(" ") };
+  if (jobs.some((job) => job.lostOutput)) return { type, status: "False", reason: "OutputLost", message };
+  if (losses.length > 0) return { type, status: "False", reason: "JournalOverflowed", message };
   return healthyUnlessInDoubt(assessment);
 }
 

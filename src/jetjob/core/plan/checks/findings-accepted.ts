@@ -6,7 +6,7 @@ import type { RestartRisk } from "../../../../hazelcast/state-shape.ts";
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import type { Revision } from "../../ledger/ledger.ts";
 import type { RolloutContext } from "../../model/job-context.ts";
-import type { Preparation } from "../../model/observation.ts";
+import type { ClusterFacts, Preparation } from "../../model/observation.ts";
 import { type FindingText, findingTexts } from "../step/finding-kinds.ts";
 import { patchJobCommand } from "../step/kubectl-commands.ts";
 import type { JobBlocker } from "../step/step.ts";
@@ -17,6 +17,15 @@ interface Finding extends RestartRisk, FindingText {
   /** The entry of `spec.acceptFindings` that accepts it. */
   readonly name: string;
   readonly observed: string;
+}
+
+/** Counts the findings that the members' agent corrects as accepted. */
+export function acceptancesOn(
+  cluster: Pick<ClusterFacts, "lacksKafkaPatch"> | undefined,
+  { acceptFindings = [] }: Acceptances,
+): Acceptances {
+  const corrected = cluster?.lacksKafkaPatch ? [] : ["KafkaStartsAtLatest", "KafkaDefaultTimeout"];
+  return { acceptFindings: [...acceptFindings, ...corrected] };
 }
 
 export function isFindingAccepted({ acceptFindings = [] }: Acceptances, { kind, stage }: RestartRisk): boolean {
@@ -53,7 +62,7 @@ export function findingsAccepted(context: RolloutContext, preparation: Preparati
         ? finding.harm !== "FromSnapshots" && mayHaveStage(revision, finding.stage)
         : hadFinding(revision, finding),
     );
-  const added = openFindings(jetJob.spec, preparation.risks).filter(
+  const added = openFindings(acceptancesOn(context.cluster, jetJob.spec), preparation.risks).filter(
     (finding) => finding.harm !== "Possible" && !isInherited(finding),
   );
   const [first] = added;

@@ -129,7 +129,16 @@ export const findingTexts: Record<Exclude<FindingKind, "KafkaStartsAtLatest">, (
     harm: "FromSnapshots",
     effect:
       "keeps each Kafka transaction open for a snapshot interval, which is too long for its timeout, so the broker discards the output",
-    remedy: "lower spec.config.snapshotIntervalSeconds, or raise transaction.timeout.ms in the sink's properties",
+    remedy:
+      "lower spec.config.snapshotIntervalSeconds, or raise transaction.timeout.ms in the sink's properties and the brokers' limit",
+  }),
+  KafkaDefaultTimeout: () => ({
+    harm: "FromSnapshots",
+    effect:
+      "has Kafka's transaction timeout of a minute on members without the operator's current agent, " +
+      "which is too short for its snapshot interval, so the broker discards the output",
+    remedy:
+      "restart the JetCluster to load that agent, except in HotRestart mode, or set transaction.timeout.ms in the sink's properties",
   }),
   SinkFunctionInJar: (name) => ({
     harm: "Predictable",

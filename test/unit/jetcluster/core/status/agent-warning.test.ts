@@ -23,6 +23,15 @@ function withFirstAgent(first: AgentReport | undefined, scenario: Case) {
 }
 
 test.each([
+  [{ ...patched, version: 5 }, undefined],
+  [undefined, undefined],
+  [patched, true],
+  [{ ...patched, version: 5, resultsPatched: false }, true],
+])("with the agent %j, a member's lacksKafkaPatch is %s", (first, expected) => {
+  expect(statusOf(withFirstAgent(first, {})).members?.[0]?.lacksKafkaPatch).toBe(expected);
+});
+
+test.each([
   [patched, true, undefined],
   [undefined, true, undefined],
   [{ ...unpatched, resultsPatched: true }, false, undefined],

@@ -89,6 +89,11 @@ describe("JobsHealthy", () => {
     expect(jobsHealthy({ jobs: [reader, { ...suspended, suspension: "boom" }] })).toEqual(naming("boom", "131"));
   });
 
+  test("names a job whose output Kafka has aborted", () => {
+    const writer = { id: "w", name: "writer", lostOutput: 17 };
+    expect(jobsHealthy({ jobs: [writer] })).toEqual(naming(/^False OutputLost: /, "writer (w)", "17 records"));
+  });
+
   test("distinguishes a damaged snapshot from other failures, and quotes the engine's message", () => {
     const damaged = "JetException: State for job 'fixed' is corrupted: it should have 13 entries, but has 12";
     const jobs = (suspension: string) => ({ jobs: [{ ...suspended, suspension }] });

@@ -48,29 +48,34 @@ test("a job without an XA sink is not reported when it is rolled back", () => {
   expect(warnings(failing)).toEqual([]);
 });
 
+const unpatched = { cluster: { lacksKafkaPatch: true } };
+
 describe("a Kafka mapping with the default offset reset", () => {
   const sql = {
     statement: "SINK INTO a SELECT * FROM sales",
     mappings: ["CREATE OR REPLACE MAPPING sales TYPE Kafka"],
   };
 
-  test("is reported once for a deployment", () => {
+  test("is reported once for a deployment, if members lack the patch", () => {
     const message = expect.stringContaining("'auto.offset.reset' = 'earliest' in spec.sql.mappings for sales");
-    expect(warnings(created, { spec: { jar: undefined, sql } })).toEqual([
+    expect(warnings(created, { spec: { jar: undefined, sql } })).toEqual([]);
+    expect(warnings(created, unpatched, { spec: { jar: undefined, sql } })).toEqual([
       { type: "Warning", reason: "InputMayBeSkipped", message },
     ]);
   });
 
   test("is not reported for a job without a guarantee", () => {
-    expect(warnings(created, { spec: { jar: undefined, sql, config: { processingGuarantee: "None" } } })).toEqual([]);
+    expect(
+      warnings(created, unpatched, { spec: { jar: undefined, sql, config: { processingGuarantee: "None" } } }),
+    ).toEqual([]);
   });
 });
 
 test("a JAR's Kafka source that skips records is reported once, unless the job has no guarantee", () => {
   const first = run(created).find(({ engine }) => engine.known && engine.preparation !== undefined)!;
   const skippingSources = ["sales"];
-  expect(warnings(first, { preparation: { skippingSources } })).toEqual([
+  expect(warnings(first, unpatched, { preparation: { skippingSources } })).toEqual([
     { type: "Warning", reason: "InputMayBeSkipped", message: expect.stringMatching(/auto.offset.reset .* "sales"$/) },
   ]);
-  expect(warnings(first, { preparation: { skippingSources, guarantee: "NONE" } })).toEqual([]);
+  expect(warnings(first, unpatched, { preparation: { skippingSources, guarantee: "NONE" } })).toEqual([]);
 });

@@ -70,15 +70,25 @@ describe("restart risks", () => {
     expect(statusOf(settle(running, { spec: { jar: jar(2) } })).warnings).toBeUndefined();
   });
 
-  test("include the Kafka sources that skip records", () => {
+  const unpatched = { cluster: { lacksKafkaPatch: true } };
+
+  test("include the Kafka sources that skip records on members without the patch", () => {
     const sql = {
       statement: "SINK INTO a SELECT * FROM sales",
       mappings: ["CREATE OR REPLACE MAPPING sales TYPE Kafka"],
     };
-    for (const first of [deploying({ skippingSources: ["sales"] }), edit(created, { spec: { jar: undefined, sql } })])
-      expect(statusOf(settle(first)).warnings).toEqual([
+    for (const first of [deploying({ skippingSources: ["sales"] }), edit(created, { spec: { jar: undefined, sql } })]) {
+      expect(statusOf(settle(first)).warnings).toBeUndefined();
+      expect(statusOf(edit(settle(first), unpatched)).warnings).toEqual([
         { reason: "InputMayBeSkipped", message: expect.stringContaining("sales") },
       ]);
+    }
+  });
+
+  test("hold back a sink with Kafka's default timeout only if members lack the patch", () => {
+    const first = deploying({ risks: [{ stage: "write", kind: "KafkaDefaultTimeout" }] });
+    expect(statusOf(settle(first))).toMatchObject({ phase: "Stable" });
+    expect(statusOf(settle(first, unpatched)).blockedBy).toMatchObject([{ check: "FindingNotAccepted" }]);
   });
 
   test.each([
@@ -86,7 +96,7 @@ describe("restart risks", () => {
     [["TransientField", "KafkaStartsAtLatest"], 0],
     [["TransientField:other", "KafkaStartsAtLatest:other", "RepeatedItems"], 2],
   ])("that %j accepts leave the events and the status, without a restart", (acceptFindings, left) => {
-    const first = deploying({ risks, skippingSources: ["sales"] });
+    const first = edit(deploying({ risks, skippingSources: ["sales"] }), unpatched);
     const accepting = { spec: { acceptFindings } };
     expect(warnings(edit(first, accepting))).toHaveLength(left / 2);
     expect(commands(settle(first), accepting)).toEqual(["done"]);
