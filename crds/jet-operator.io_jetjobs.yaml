@@ -489,6 +489,92 @@ spec:
                     pattern: ^(BatchSourceInStream|CollectionInKey|DistinctInWindow|GeneratedStream|IdleKafkaPartition|IdleKafkaPartitionInSql|IngestionTime|JdbcWithoutXa|JournalOfAnotherJob|KafkaStartsAtLatest|KafkaTransactionTimeout|KafkaDefaultTimeout|OrderedCollectionInState|OvertakingUpdates|PartitionAwareKey|RepeatedItems|RepeatedUpdates|ShadowedClass|SinkFunctionInJar|SourceWithoutReplay|SourceWithoutSnapshot|StreamingInsert|TimeoutInBacklog|TimestampsAfterSource|TransientField|UndecidedGuarantee|UnkeyedJoin|UnkeyedWindow|UnorderedCalls|UnserializableState|UnsupportedField)(:[ -~]+)?$
                     minLength: 1
                     maxLength: 256
+                kafka:
+                  type: object
+                  description: Requests to the job's Kafka sources. They create no revision.
+                  properties:
+                    skip:
+                      type: array
+                      description: Records that the job's sources leave out, from the job's next start on.
+                      maxItems: 100
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - topic
+                          - partition
+                          - offset
+                        x-kubernetes-validations:
+                          - rule: "!has(self.lastOffset) || self.lastOffset >= self.offset"
+                            message: lastOffset must not be below offset
+                        properties:
+                          topic:
+                            type: string
+                            description: The record's topic.
+                            pattern: ^[-._a-zA-Z0-9]+$
+                            minLength: 1
+                            maxLength: 249
+                          partition:
+                            type: integer
+                            description: The record's partition.
+                            minimum: 0
+                            maximum: 2147483647
+                            format: int32
+                          offset:
+                            type: integer
+                            description: The record's offset.
+                            minimum: 0
+                            format: int64
+                          lastOffset:
+                            type: integer
+                            description: Also skips the following records, up to and including this one.
+                            minimum: 0
+                            format: int64
+                    seek:
+                      type: object
+                      description: Moves the job's position and keeps all its other state, once for each value of this field. A value that the JetJob has at its creation is not applied.
+                      required:
+                        - token
+                      x-kubernetes-validations:
+                        - rule: "!(has(self.offset) && has(self.time))"
+                          message: only one of offset and time can be given
+                        - rule: has(self.offset) || has(self.time) || (has(self.resetWatermark) && self.resetWatermark)
+                          message: "one of offset, time and resetWatermark: true must be given"
+                        - rule: "!has(self.offset) || has(self.partition)"
+                          message: offset needs a topic and a partition
+                        - rule: "!has(self.partition) || has(self.topic)"
+                          message: partition needs a topic
+                      properties:
+                        topic:
+                          type: string
+                          description: The topic to move. The default is all topics of the job.
+                          pattern: ^[-._a-zA-Z0-9]+$
+                          minLength: 1
+                          maxLength: 249
+                        partition:
+                          type: integer
+                          description: The partition to move. The default is all partitions.
+                          minimum: 0
+                          maximum: 2147483647
+                          format: int32
+                        offset:
+                          type: integer
+                          description: The offset of the next record to read.
+                          minimum: 0
+                          format: int64
+                        time:
+                          type: string
+                          description: Continues at the first record whose Kafka timestamp is not before this time.
+                          format: date-time
+                          maxLength: 64
+                        resetWatermark:
+                          type: boolean
+                          description: Whether all stages forget their watermarks, so that older events are no longer dropped as late.
+                        token:
+                          type: string
+                          description: Any text. Change it to make the same move again.
+                          minLength: 1
+                          maxLength: 63
                 suspend:
                   type: boolean
                   description: Whether the job is suspended with a final snapshot. Other changes of the spec are applied when it is resumed.
@@ -748,7 +834,7 @@ spec:
                       format: int64
                 warnings:
                   type: array
-                  description: How a restart or a restore can change the results of the current revision.
+                  description: The records that the job has lost, and how a restart or a restore can change the results of the current revision.
                   maxItems: 100
                   x-kubernetes-list-type: atomic
                   items:
@@ -759,7 +845,7 @@ spec:
                     properties:
                       reason:
                         type: string
-                        description: ResultsMayChange or InputMayBeSkipped.
+                        description: ResultsMayChange, InputMayBeSkipped, InputLost, OutputLost or JournalOverflowed.
                         maxLength: 128
                       message:
                         type: string
@@ -899,6 +985,26 @@ spec:
                     message:
                       type: string
                       description: What was done, or why the request failed.
+                      maxLength: 4096
+                seek:
+                  type: object
+                  description: What became of the last value of `spec.kafka.seek`.
+                  required:
+                    - token
+                    - result
+                    - message
+                  properties:
+                    token:
+                      type: string
+                      description: The token of the request.
+                      maxLength: 128
+                    result:
+                      type: string
+                      description: Pending, InProgress, Succeeded or Failed.
+                      maxLength: 128
+                    message:
+                      type: string
+                      description: The old and the new offsets, or what stands in the way.
                       maxLength: 4096
                 inEffect:
                   type: object

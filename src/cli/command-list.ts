@@ -12,6 +12,7 @@ import { plan } from "./commands/plan.ts";
 import { report } from "./commands/report.ts";
 import { restart } from "./commands/restart.ts";
 import { retainedDelete, retainedList } from "./commands/retained.ts";
+import { seek } from "./commands/seek.ts";
 import { snapshot } from "./commands/snapshot.ts";
 import { maps, sql } from "./commands/sql.ts";
 import { start } from "./commands/start.ts";
@@ -24,7 +25,7 @@ import { why } from "./commands/why.ts";
 /** All commands, under the headings and in the order of the help. */
 export const commandsByHeading = {
   Inspecting: [status, why, jobs, logs, dashboard, check, report],
-  "Deploying and operating": [plan, submit, stop, start, restart, accept],
+  "Deploying and operating": [plan, submit, stop, start, restart, seek, accept],
   "Backups and job state": [backupCreate, backupList, backupRestore, snapshot, retainedList, retainedDelete],
   "Querying data": [sql, maps],
   "Setting up": [importCommand, updateDefaults, completion],

@@ -5,6 +5,7 @@
  */
 
 import { groupBy } from "../lib/group-by.ts";
+import { type FutureWatermark, nextFutureWatermark } from "./future-watermark.ts";
 import { downstreamVertices, type JobGraph } from "./job-graph.ts";
 import { countDropped, type JobSample, newestCollection } from "./job-sample.ts";
 import type { SourceLag } from "./kafka-lag.ts";
@@ -43,6 +44,7 @@ export interface JobFlow {
   /** The late events that this execution has dropped. Absent unless a stage counts them. */
   readonly lateEvents?: number | undefined;
   readonly kafkaLag?: SourceLag[] | undefined;
+  readonly futureWatermark?: FutureWatermark | undefined;
   readonly stages: readonly Stage[];
   /** The stage that holds the job up, if anything does. Items also wait briefly in a healthy job. */
   readonly waitingAt: string | undefined;
@@ -74,6 +76,7 @@ export function nextJobFlow(graph: JobGraph, previous: JobFlow | undefined, samp
     skippedRecords: countDropped(sample.processors, "skippedRecords"),
     lateEvents: countDropped(sample.processors, "lateEvents"),
     kafkaLag: kafkaLags(sample.processors),
+    futureWatermark: nextFutureWatermark(before?.futureWatermark, sample),
     stages,
     waitingAt: waitingAt?.name,
     stuckMillis: waitingAt && !mayBeJoin(waitingAt) ? waitingAt.stuckMillis : 0,

@@ -23,6 +23,8 @@ export interface ProcessorSample {
   readonly queueSize: number;
   readonly queueCapacity: number;
   readonly lag: WatermarkLag;
+  /** Set if a watermark is more than a minute ahead of the member's clock. */
+  readonly isAheadOfClock?: true;
   /** The events that were dropped since the execution started, because the watermark had passed them. */
   readonly lateEvents?: number;
   /** The records that `SkipBadRecords` has dropped since the execution started. */

@@ -1,6 +1,7 @@
 /** Orders what a status reports: one cause first, then its consequences, and then the problems that are independent of it. */
 
 import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
+import { recordLossReasons } from "../api/common/lost-records.ts";
 import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
@@ -234,7 +235,7 @@ function describeLiveState(cluster: JetCluster): string {
   if (lost?.status !== "False") return "unknown until the operator has checked the members";
   if (replicas === 0 || operation?.kind === "Start") return "only what was saved comes back with the start";
   const jobs = findCondition(cluster, "JobsHealthy")?.reason ?? "";
-  if (["SnapshotIncomplete", "SnapshotDamaged", "JournalOverflowed", "OutputLost"].includes(jobs))
+  if (["SnapshotIncomplete", "SnapshotDamaged", ...recordLossReasons].includes(jobs))
     return `a job's state is affected (${jobs})`;
   const lacksBackups = findCondition(cluster, "PartitionsSafe")?.status === "False";
   return lacksBackups ? "no loss is known, but another failure could cause one" : "no loss is known";

@@ -2,6 +2,7 @@ import * as z from "zod";
 import { listSet, rules, text } from "../common/reusable-field-schemas.ts";
 import { maxNameLength, namePattern } from "../common/validation-limits.ts";
 import { acceptFindings } from "./findings.ts";
+import { kafka } from "./kafka.ts";
 import { pod } from "./preparation-pod.ts";
 import { config, jar, sql } from "./program.ts";
 
@@ -66,6 +67,7 @@ export const spec = z
     pod: pod.exactOptional(),
     config: config.exactOptional(),
     acceptFindings: acceptFindings.exactOptional(),
+    kafka: kafka.exactOptional(),
     suspend: z
       .boolean()
       .default(false)

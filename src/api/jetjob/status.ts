@@ -137,12 +137,18 @@ export const status = z
     warnings: z
       .array(
         z.object({
-          reason: shortText().describe("ResultsMayChange or InputMayBeSkipped."),
+          reason: shortText().describe(
+            "ResultsMayChange, InputMayBeSkipped, InputLost, OutputLost or JournalOverflowed.",
+          ),
           message: longText().describe("The stage, what happens to it, and the remedy."),
         }),
       )
       .max(statusLimit.jobs)
-      .meta({ ...atomic, description: "How a restart or a restore can change the results of the current revision." })
+      .meta({
+        ...atomic,
+        description:
+          "The records that the job has lost, and how a restart or a restore can change the results of the current revision.",
+      })
       .exactOptional(),
     lastError: z
       .object({
@@ -178,6 +184,14 @@ export const status = z
         message: longText().describe("What was done, or why the request failed."),
       })
       .describe("The last request to create or delete a named snapshot, as `kubectl jet snapshot` makes it.")
+      .exactOptional(),
+    seek: z
+      .object({
+        token: shortText().describe("The token of the request."),
+        result: shortText().describe("Pending, InProgress, Succeeded or Failed."),
+        message: longText().describe("The old and the new offsets, or what stands in the way."),
+      })
+      .describe("What became of the last value of `spec.kafka.seek`.")
       .exactOptional(),
     inEffect: z
       .object({

@@ -114,13 +114,18 @@ export const warningReasons = {
     meaning: "A job is not running, was suspended after an error, or has overdue snapshots.",
     advice: "Run `kubectl jet jobs NAME`. See [JobsNotRunning](#jobsnotrunning).",
   },
+  InputLost: {
+    meaning: "Kafka had deleted records before a job read them. The message has their offsets.",
+    advice: "Repair the job's results, [raise the retention](kafka.md#lost-input), and accept `acknowledge-loss`.",
+  },
   JournalOverflowed: {
-    meaning: "In the last hour, a job found that events had left a journal before it read them.",
-    advice: "Repair its results, and [enlarge the journal](connectors.md#event-journals).",
+    meaning: "Events had left a journal before a job read them.",
+    advice: "Repair its results, [enlarge the journal](connectors.md#event-journals), and accept `acknowledge-loss`.",
   },
   OutputLost: {
-    meaning: "In the last hour, a job found that Kafka had aborted records which it will not write again.",
-    advice: "Write them again from an older snapshot, and [raise the timeout](connectors.md#kafka-transactions).",
+    meaning: "Kafka has aborted records that a job will not write again.",
+    advice:
+      "Write them again from an older snapshot, [raise the timeout](kafka.md#transactions), and accept `acknowledge-loss`.",
   },
   JobsToSubmit: {
     meaning: "After an engine upgrade, jobs are waiting to be resubmitted.",

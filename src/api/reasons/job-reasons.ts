@@ -227,6 +227,12 @@ export const jobBlockReasons = {
     meaning: "The cluster is not healthy, or is busy with a backup, a change or another JetJob.",
     advice: "Run `kubectl jet why` for the cluster.",
   },
+  WatermarkInFuture: {
+    resolution: "NeedsUser",
+    meaning:
+      "An event that is dated in the future has raised the watermark, so a stage drops all later events as late.",
+    advice: "[Reset the watermark](kafka.md#a-record-from-the-future), which keeps the state.",
+  },
 } satisfies Record<string, BlockingProblem<"Transient" | "NeedsUser">>;
 
 /** The reasons of conditions, other than block reasons and phases. */
@@ -251,11 +257,20 @@ export const jobEventReasons = {
   InputMayBeSkipped: {
     meaning: "The job has a source that can skip input whenever the job restarts.",
     advice:
-      "For Kafka, [load the current agent](connectors.md#members-without-the-corrections). [Replace](restart-warnings.md) a file watcher or a socket.",
+      "For Kafka, [load the current agent](kafka.md#members-without-the-corrections). [Replace](restart-warnings.md) a file watcher or a socket.",
+  },
+  InputLost: {
+    meaning: "Kafka had deleted records before the job read them.",
+    advice: "Repair its results, and [raise the retention](kafka.md#lost-input).",
+  },
+  PositionMoved: { meaning: "The job has applied `spec.kafka.seek`. The message has the old and the new offsets." },
+  SeekFailed: {
+    meaning: "`spec.kafka.seek` was not applied, or not confirmed. It is not tried again.",
+    advice: "Read `status.seek`, remove the cause, and change the token.",
   },
   OutputLost: {
     meaning: "The job found that Kafka had aborted records which it will not write again.",
-    advice: "Write them again from an older snapshot, and [raise the timeout](connectors.md#kafka-transactions).",
+    advice: "Write them again from an older snapshot, and [raise the timeout](kafka.md#transactions).",
   },
   JournalOverflowed: {
     meaning: "The job found that events had left a journal before it read them.",

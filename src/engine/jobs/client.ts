@@ -1,4 +1,5 @@
 import type { JobGraph } from "../../hazelcast/job-graph.ts";
+import type { KafkaReport } from "../../hazelcast/kafka-records.ts";
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
 import { clusterStateFromOrdinal } from "../cluster-state-from-ordinal.ts";
 import { type Answer, excerpt, known, unknown } from "../known-or-unknown.ts";
@@ -29,8 +30,9 @@ import {
   readJobConfig,
 } from "./job-config-and-record-codec.ts";
 import { formatJobId, type JobId, parseJobId } from "./job-id.ts";
+import { fetchKafkaReport } from "./kafka-report.ts";
 import { type JobList, type JobsAndMembers, listJobs, listJobsAndMembers } from "./list-jobs.ts";
-import { fetchLostRecords } from "./lost-records.ts";
+import { fetchLostEvents } from "./lost-journal-events.ts";
 import { readJobGraph } from "./read-job-graph.ts";
 
 export type { Job, JobList, JobStatus } from "./list-jobs.ts";
@@ -59,8 +61,7 @@ export interface JobDetails {
   readonly record: Answer<ExecutionRecord | undefined>;
   /** The events that left a journal before the job read them. Absent if none were reported in the last hour. */
   readonly lostEvents?: number;
-  /** The records that Kafka aborted after their snapshot. Absent if none were reported in the last hour. */
-  readonly lostOutput?: number;
+  readonly kafka?: KafkaReport;
 }
 
 interface ClusterMetadata {
@@ -273,17 +274,18 @@ async function readDetails(session: ProtocolSession, ids: readonly JobId[]): Pro
 }
 
 async function readJobDetails(session: ProtocolSession, id: bigint): Promise<JobDetails> {
-  const [config, record, events, output] = await Promise.all([
+  const [config, record, lost] = await Promise.all([
     toAnswer(async () => readJobConfig(await session.request(jobConfig(id, isPlatform(session.peer.serverVersion))))),
     toAnswer(() => fetchExecutionRecord(session, id)),
-    toAnswer(() => fetchLostRecords(session, formatJobId(id), "events")),
-    toAnswer(() => fetchLostRecords(session, formatJobId(id), "output")),
+    toAnswer(() => fetchLostEvents(session, formatJobId(id))),
   ]);
+  // A source reports a seek before its next snapshot, so the report must not be older than the record.
+  const kafka = await toAnswer(() => fetchKafkaReport(session, formatJobId(id)));
   return {
     config,
     record,
-    ...(events.known && events.value !== undefined && { lostEvents: events.value }),
-    ...(output.known && output.value !== undefined && { lostOutput: output.value }),
+    ...(lost.known && lost.value !== undefined && { lostEvents: lost.value }),
+    ...(kafka.known && kafka.value && { kafka: kafka.value }),
   };
 }
 

@@ -1,5 +1,7 @@
 /** Turns the stack trace of a failed job into one line that begins with the root cause. */
 
+import { findRecordName } from "../../hazelcast/kafka-records.ts";
+import { sameJson } from "../../lib/same-json.ts";
 import { excerptInAnyScript } from "../known-or-unknown.ts";
 
 const firstStackFrame = /\n\t(?:at |\.\.\. \d)/;
@@ -24,12 +26,15 @@ export function summarizeJobFailure(stackTrace: string): string {
   const stage = headings.map((heading) => taskletWrapper.exec(heading)?.[1]).find(Boolean);
   const line = exceptions.map(findOwnLine).find(Boolean);
   const place = [line && `at ${line}`, stage && `in the stage "${stage}"`].filter(Boolean).join(" ");
+  const record = findRecordName(stackTrace);
   const [root, ...wrappers] = headings
     .map((heading) => heading.replace(taskletWrapper, ""))
     .filter((message, at, all) => ![message, message.replace(/^[\w$.]+: /, "")].includes(all[at - 1] ?? "\n"))
     .slice(0, 1 + maxWrappers)
     .map((message, at) => excerptInAnyScript(message, at === 0 ? maxRootLength : undefined));
-  return [place ? `${root} (${excerptInAnyScript(place)})` : root, ...wrappers].join("; wrapped in ");
+  const summary = [place ? `${root} (${excerptInAnyScript(place)})` : root, ...wrappers].join("; wrapped in ");
+  if (!record || sameJson(findRecordName(summary), record)) return summary;
+  return `${summary}; in the Kafka record for partition ${record.topic}-${record.partition} at offset ${record.offset}`;
 }
 
 function findOwnLine(exception: string): string | undefined {

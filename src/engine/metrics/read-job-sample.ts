@@ -77,6 +77,7 @@ function processorSample(measurements: readonly Measurement[], collectedAt: numb
     queueSize: sum("queuesSize"),
     queueCapacity: sum("queuesCapacity"),
     lag: worstLag(lags),
+    ...(named("lastForwardedWmLatency").some(({ value }) => isAheadOfClock(value)) && { isAheadOfClock: true }),
     ...(named("lateEventsDropped").length > 0 && { lateEvents: sum("lateEventsDropped") }),
     ...(named(skippedRecords).length > 0 && { skippedRecords: sum(skippedRecords) }),
     ...(named("kafkaLag").length > 0 && { kafkaLag: readKafkaLag(sum("kafkaLag")) }),
@@ -85,6 +86,8 @@ function processorSample(measurements: readonly Measurement[], collectedAt: numb
 
 /** The engine uses the lowest and the highest 64-bit value as markers. No real time comes close to them. */
 const markerMagnitude = 2 ** 62;
+
+const isAheadOfClock = (latency: number) => latency < -60_000 && latency > -markerMagnitude;
 
 function watermarkLag(latency: number, watermark = 0): WatermarkLag {
   if (latency <= -markerMagnitude) return { kind: "Idle" };

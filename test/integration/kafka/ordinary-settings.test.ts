@@ -167,7 +167,7 @@ describe("a source that begins at the end", { timeout: 300_000 }, () => {
 describe("an exactly-once sink", { timeout: 300_000 }, () => {
   const failureOf = async (id: string) => JSON.stringify((await rig.find(id))?.suspension ?? "");
   const lostOutput = async (id: string) =>
-    knownValue(await engineJobs.details(rig.target, [id], signal)).get(id)?.lostOutput;
+    knownValue(await engineJobs.details(rig.target, [id], signal)).get(id)?.kafka?.lostOutput?.lines;
 
   async function copy(topic: string, settings: string): Promise<string> {
     for (const name of [topic, `${topic}_out`]) await rig.command(`kafka create ${name} 1`);
@@ -235,7 +235,7 @@ describe("an exactly-once sink", { timeout: 300_000 }, () => {
     await rig.command("kafka write aborted 1 slow");
     await expect.poll(() => failureOf(id), polling).toContain("ProducerFencedException");
     await resume(id);
-    await expect.poll(() => lostOutput(id), polling).toBe(1);
+    await expect.poll(() => lostOutput(id), polling).toEqual([expect.stringMatching(/^1 /)]);
     await rig.command("kafka write aborted 1 next");
     expect(await firstCommitted("aborted")).toBe("[next]");
   });

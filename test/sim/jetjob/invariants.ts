@@ -213,6 +213,13 @@ const findingsAccepted: JobInvariant = {
   },
 };
 
+const seekAppliesOnce: JobInvariant = {
+  holds({ runner }) {
+    const repeated = [...runner.seekOrigins.values()].find((origins) => origins.size > 1);
+    return repeated && `one seek has moved the job from the snapshots ${[...repeated].join(" and ")}`;
+  },
+};
+
 export const jobInvariants = {
   oneVersion,
   sentOnce,
@@ -227,6 +234,7 @@ export const jobInvariants = {
   abandonedStateIsReported,
   onlyOwnJob,
   findingsAccepted,
+  seekAppliesOnce,
 };
 
 export type JobInvariantName = keyof typeof jobInvariants;

@@ -1,5 +1,6 @@
 /** Models how the engine accepts, runs and terminates the jobs of JetJobs. */
 
+import { readJobStamp } from "../../../src/jetjob/core/ledger/job-stamp.ts";
 import { type Deployment, emptyState } from "../model/deployment.ts";
 import type { Engine } from "../model/engine.ts";
 import { type Job, snapshotInterval } from "../model/jobs.ts";
@@ -19,6 +20,8 @@ export class JobRunner {
   readonly #engine: Engine;
   /** The IDs of the flaky jobs whose failure has happened. */
   readonly #failed = new Set<string>();
+  /** The jobs and snapshots from which each seek has moved, by its ID. */
+  readonly seekOrigins = new Map<string, Set<string>>();
   #ids = 0;
 
   constructor(engine: Engine) {
@@ -58,6 +61,7 @@ export class JobRunner {
   started(job: Job, subcluster: Subcluster): void {
     const { deployment } = job;
     if (!deployment) return;
+    this.#applySeek(job, deployment, subcluster);
     const behavior = behaviorOf(deployment.program);
     const { random } = this.#engine;
     if (behavior === "flaky" && !this.#failed.has(job.id)) {
@@ -72,6 +76,13 @@ export class JobRunner {
     if (behavior === "incompatible") {
       this.#during(job, random.between(100, 4_000), () => this.#fail(job, subcluster, "InvalidClassException: Count"));
     }
+  }
+
+  #applySeek(job: Job, { name }: Deployment, { maps }: Subcluster): void {
+    const seek = readJobStamp(maps.stamps[name])?.kafka?.moving;
+    if (seek?.jobId !== job.id || seek.snapshotId !== (job.snapshot?.id ?? -1)) return;
+    job.lastSeek = seek.id;
+    this.seekOrigins.set(seek.id, new Set(this.seekOrigins.get(seek.id)).add(`${job.id}/${seek.snapshotId}`));
   }
 
   #loadInitialState(job: Job, deployment: Deployment, subcluster: Subcluster): boolean {

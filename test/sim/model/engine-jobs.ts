@@ -239,7 +239,10 @@ function readJobDetails(subcluster: Subcluster, job: Job | undefined): [string, 
     executed: true,
     timestamp: job.recordedAt,
   };
-  return [[job.id, { config: { known: true, value: toJobConfig(job) }, record: { known: true, value: record } }]];
+  const seek = job.lastSeek && { kafka: { seek: { occasion: job.lastSeek, at: 0, lines: ["moved"] } } };
+  return [
+    [job.id, { config: { known: true, value: toJobConfig(job) }, record: { known: true, value: record }, ...seek }],
+  ];
 }
 
 function toJobGraph(job: Job | undefined): JobGraph | undefined {

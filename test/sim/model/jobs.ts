@@ -67,6 +67,8 @@ export interface Job {
   recordedAt: number;
   /** Without it, the job's name is its ID and its state has no content. */
   deployment?: Deployment;
+  /** The ID of the last seek that the agent has applied. */
+  lastSeek?: string;
 }
 
 /** The settings that the user provides when submitting a job. */

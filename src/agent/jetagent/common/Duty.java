@@ -14,7 +14,7 @@ public enum Duty {
     KAFKA_COMMITS("kafkaCommits", "4.5"),
     KAFKA_POSITIONS("kafkaPositions", "4.5"),
     KAFKA_GAPS("kafkaGaps", "4.5"),
-    KAFKA_ERRORS("kafkaErrors", "4.5"),
+    KAFKA_SEEK("kafkaSeek", "4.5"),
     KAFKA_TRANSACTIONS("kafkaTransactions", "4.5"),
     PATCH_WINDOWS("patchWindows", "4.5"),
     JOURNALS("journals", "4.5"),

@@ -20,7 +20,7 @@ import jetagent.engine.MemberInternals;
  * at any log level. The count is kept in a map, because the job's metrics end with each restart and a member's with the member.
  */
 public final class JournalOverflows implements LogListener {
-    /** src/engine/jobs/lost-records.ts reads these entries. */
+    /** src/engine/jobs/lost-journal-events.ts reads these entries. */
     private static final String MAP = "__jet.operator.staging";
 
     private static final String KEY_PREFIX = "lost-events/";

@@ -5,20 +5,20 @@ import com.hazelcast.jet.Util;
 import com.hazelcast.jet.core.Processor;
 import com.hazelcast.jet.impl.JobRepository;
 import com.hazelcast.map.IMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 
 /** A map in which a processor keeps what must outlast its execution, and has no place in a snapshot. */
 final class JobNotes<V> {
-    private static final long REPORT_HOURS = 1;
-
     private final Processor.Context context;
     private final String name;
 
     private JobNotes(Processor.Context context, String name) {
         this.context = context;
         this.name = name;
+    }
+
+    static <V> JobNotes<V> named(Processor.Context context, String name) {
+        return new JobNotes<>(context, name);
     }
 
     /** The engine deletes this map with the job, and a stop saves it. */
@@ -32,24 +32,11 @@ final class JobNotes<V> {
     }
 
     /** A cluster that takes no writes at the moment must not end the job, which would not need them without the agent. */
-    <T> T use(Function<IMap<String, V>, T> operation) {
+    <T> T use(Function<IMap<Object, V>, T> operation) {
         try {
             return operation.apply(context.jetInstance().getHazelcastInstance().getMap(name));
         } catch (RuntimeException unavailable) {
             throw new RestartableException("The map " + name + " is not available.", unavailable);
         }
-    }
-
-    /** Changes the job's report of this kind, which is null at first. src/engine/jobs/lost-records.ts reads it. */
-    void report(String kind, UnaryOperator<V> change) {
-        String key = kind + "/" + Util.idToString(context.jobId());
-        use(map -> {
-            map.lock(key, 30, TimeUnit.SECONDS);
-            try {
-                return map.put(key, change.apply(map.get(key)), REPORT_HOURS, TimeUnit.HOURS);
-            } finally {
-                map.unlock(key);
-            }
-        });
     }
 }

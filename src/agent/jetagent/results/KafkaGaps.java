@@ -1,14 +1,13 @@
 package jetagent.results;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static jetagent.common.Fields.field;
 import static jetagent.results.Reflection.call;
 
 import com.hazelcast.jet.core.Processor;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -20,8 +19,6 @@ import java.util.Set;
  * client would silently continue at the end, or at the old offset of a new topic (docs/decisions/0132-kafka-gaps.md).
  */
 final class KafkaGaps {
-    private static final int MAX_REPORTED = 100;
-
     private final KafkaSource source;
     private final Processor.Context context;
     private final KafkaTopicIds topicIds;
@@ -96,19 +93,9 @@ final class KafkaGaps {
                 + " (continued at " + position + ")";
     }
 
-    /** A restart before the next snapshot finds the same gap again. */
     private void report(String gap) {
         context.logger().severe("Kafka no longer has records that the job has not read: " + gap + ".");
-        JobNotes.<byte[]>ofCluster(context).report("lost-input", earlier -> {
-            List<String> lines = new ArrayList<>();
-            if (earlier != null) {
-                lines.addAll(Arrays.asList(new String(earlier, UTF_8).split("\n", -1)));
-            }
-            if (!lines.contains(gap) && lines.size() < MAX_REPORTED) {
-                lines.add(gap);
-            }
-            return String.join("\n", lines).getBytes(UTF_8);
-        });
+        KafkaReport.add(context, "lostInput", "", Collections.singleton(gap));
     }
 
     private static final class Gap {

@@ -7,8 +7,10 @@ import com.hazelcast.jet.core.Outbox;
 import com.hazelcast.jet.core.Processor;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import java.util.Set;
@@ -43,13 +45,21 @@ final class KafkaPositions {
     private final Map<String, Integer> initialCounts = new HashMap<>();
 
     private final Queue<Map.Entry<Object, long[]>> unsaved = new ArrayDeque<>();
+    /** Where the job continues after a failure, and where it will once the current snapshot is complete. */
+    private final Map<Object, Long> saved = new HashMap<>();
+
+    private final Map<Object, Long> saving = new HashMap<>();
+    /** Null from the first snapshot on, so that a partition which is added later does not move. */
+    private KafkaSeek seek;
+
     private boolean hasWaited;
 
     /** Calls {@code onStart} with the positions at which partitions begin, or continue after a gap. */
-    KafkaPositions(KafkaSource source, Processor.Context context, KafkaGaps gaps, Consumer<Map<Object, Long>> onStart) {
+    KafkaPositions(KafkaSource source, Processor.Context context, KafkaGaps gaps, KafkaSeek seek, Consumer<Map<Object, Long>> onStart) {
         this.source = source;
         this.context = context;
         this.gaps = gaps;
+        this.seek = seek;
         this.onStart = onStart;
         starts = JobNotes.ofJob(context);
     }
@@ -66,6 +76,9 @@ final class KafkaPositions {
             } else {
                 restored.add(key);
                 long[] value = (long[]) entry.getValue();
+                if (KafkaRequests.resetsWatermarksOf(context)) {
+                    value[1] = Long.MIN_VALUE;
+                }
                 if (gaps != null && value.length > 2) {
                     gaps.topicIds().restore(key, value[2]);
                 }
@@ -90,6 +103,7 @@ final class KafkaPositions {
             starts.use(map -> map.put(key(partition), position));
             source.setNextOffset(partition, position);
             positioned.add(partition);
+            saved.put(partition, position);
             paused.remove(partition);
             source.resume(partition);
         });
@@ -97,15 +111,18 @@ final class KafkaPositions {
     }
 
     private void begin(Object partition) {
-        if (restored.contains(partition) || source.nextOffset(partition) > 0) {
-            positioned.add(partition);
-            return;
+        boolean isRestored = restored.contains(partition) || source.nextOffset(partition) > 0;
+        Long start = isRestored ? Long.valueOf(source.nextOffset(partition)) : starts.use(map -> map.get(key(partition)));
+        if (seek != null && seek.moves(partition)) {
+            start = seek.target(partition, start);
+            if (gaps != null) {
+                gaps.topicIds().adopt(partition);
+            }
         }
-        Long start = starts.use(map -> map.get(key(partition)));
         if (start != null) {
-            source.seek(partition, start);
-            source.setNextOffset(partition, start);
+            source.moveTo(partition, start);
             positioned.add(partition);
+            saved.put(partition, start);
             return;
         }
         if (source.numberOf(partition) >= initialCount(source.topicOf(partition))) {
@@ -157,6 +174,7 @@ final class KafkaPositions {
      */
     void beginSaving() {
         update(Duration.ZERO);
+        seek = null;
         Set<Object> active = new HashSet<>(positioned);
         active.removeAll(paused);
         // Otherwise the marker that ends a transaction would count as an unread record once retention has deleted it.
@@ -164,6 +182,7 @@ final class KafkaPositions {
         for (Object partition : positioned) {
             long topicId = gaps == null ? KafkaTopicIds.UNKNOWN : gaps.topicIds().of(partition);
             long[] value = {source.nextOffset(partition) - 1, source.watermarkOf(partition), topicId};
+            saving.put(partition, source.nextOffset(partition));
             unsaved.add(Util.entry(BroadcastKey.broadcastKey(partition), value));
         }
     }
@@ -176,6 +195,22 @@ final class KafkaPositions {
             unsaved.remove();
         }
         return unsaved.isEmpty();
+    }
+
+    void snapshotCompleted() {
+        saved.putAll(saving);
+    }
+
+    /** If a later stage has failed on a record, it is among these. */
+    List<String> describeReadSinceSnapshot() {
+        List<String> ranges = new ArrayList<>();
+        saved.forEach((partition, first) -> {
+            long last = source.nextOffset(partition) - 1;
+            if (last >= first) {
+                ranges.add("offsets " + first + " to " + last + " in " + source.describe(partition));
+            }
+        });
+        return ranges;
     }
 
     private String key(Object subject) {

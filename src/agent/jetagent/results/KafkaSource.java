@@ -11,6 +11,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import jetagent.common.Fields;
 
@@ -33,6 +34,13 @@ final class KafkaSource {
     private final Method pause;
     private final Method resume;
     private final Method commitAsync;
+    private final Method beginningOffsets;
+    private final Method endOffsets;
+    private final Method offsetsForTimes;
+    private final Method offsetAtTime;
+    private final Method recordTopic;
+    private final Method recordPartition;
+    private final Method recordOffset;
     private final Constructor<?> committedOffset;
 
     KafkaSource(Processor processor) throws ReflectiveOperationException {
@@ -57,6 +65,14 @@ final class KafkaSource {
         resume = api.getMethod("resume", Collection.class);
         commitAsync =
                 api.getMethod("commitAsync", Map.class, clientClass(api, "clients.consumer.OffsetCommitCallback"));
+        beginningOffsets = api.getMethod("beginningOffsets", Collection.class);
+        endOffsets = api.getMethod("endOffsets", Collection.class);
+        offsetsForTimes = api.getMethod("offsetsForTimes", Map.class);
+        offsetAtTime = clientClass(api, "clients.consumer.OffsetAndTimestamp").getMethod("offset");
+        Class<?> record = clientClass(api, "clients.consumer.ConsumerRecord");
+        recordTopic = record.getMethod("topic");
+        recordPartition = record.getMethod("partition");
+        recordOffset = record.getMethod("offset");
         committedOffset = clientClass(api, "clients.consumer.OffsetAndMetadata").getConstructor(long.class);
     }
 
@@ -97,6 +113,18 @@ final class KafkaSource {
         return (Integer) call(number, partition);
     }
 
+    String topicOfRecord(Object record) {
+        return (String) call(recordTopic, record);
+    }
+
+    int partitionOfRecord(Object record) {
+        return (Integer) call(recordPartition, record);
+    }
+
+    long offsetOfRecord(Object record) {
+        return (Long) call(recordOffset, record);
+    }
+
     String describe(Object partition) {
         return "partition " + numberOf(partition) + " of topic " + topicOf(partition);
     }
@@ -132,8 +160,27 @@ final class KafkaSource {
         return known;
     }
 
-    void seek(Object partition, long offset) {
+    long oldestOffset(Object partition) {
+        return (Long) ask(beginningOffsets, Collections.singleton(partition), partition);
+    }
+
+    long endOffset(Object partition) {
+        return (Long) ask(endOffsets, Collections.singleton(partition), partition);
+    }
+
+    Optional<Long> firstOffsetSince(Object partition, long millis) {
+        Object found = ask(offsetsForTimes, Collections.singletonMap(partition, millis), partition);
+        return Optional.ofNullable(found).map(each -> (Long) call(offsetAtTime, each));
+    }
+
+    /** Waits for the brokers, and throws after the client's timeout. */
+    private Object ask(Method query, Object argument, Object partition) {
+        return ((Map<?, ?>) call(query, consumer.get(), argument)).get(partition);
+    }
+
+    void moveTo(Object partition, long offset) {
         call(seek, consumer.get(), partition, offset);
+        setNextOffset(partition, offset);
     }
 
     void seekToBeginning(Object partition) {

@@ -1,6 +1,7 @@
 package jetagent.results;
 
 import com.hazelcast.jet.core.Processor;
+import java.util.Collections;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -36,7 +37,7 @@ final class PendingCommits {
     void reportLoss(Object id, long records) {
         context.logger()
                 .severe("Kafka has aborted the transaction " + id + ", so its " + records + " records are lost.");
-        notes.report("lost-output", earlier -> earlier == null ? records : earlier + records);
+        KafkaReport.add(context, "lostOutput", "", Collections.singleton(records + " " + id));
     }
 
     /** An ID's text includes the producer's epoch, which is new in each execution. */

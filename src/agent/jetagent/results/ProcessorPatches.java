@@ -47,6 +47,7 @@ public final class ProcessorPatches {
                 Duty.KAFKA_COMMITS,
                 Duty.KAFKA_POSITIONS,
                 Duty.KAFKA_GAPS,
+                Duty.KAFKA_SEEK,
                 Duty.KAFKA_TRANSACTIONS,
                 Duty.PATCH_WINDOWS);
     }
@@ -59,7 +60,7 @@ public final class ProcessorPatches {
             return outer;
         }
         try {
-            return wrap(processor, context);
+            return WithoutSavedWatermarks.wrapIfRequested(wrap(processor, context), context);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unsupported) {
             context.logger().warning("This stage runs without the correction of its results.", unsupported);
             return processor;
@@ -102,9 +103,9 @@ public final class ProcessorPatches {
             throws ReflectiveOperationException {
         String name = original.getClass().getName();
         if (name.endsWith(".impl.StreamKafkaP")
-                && Stream.of(Duty.KAFKA_WATERMARKS, Duty.KAFKA_COMMITS, Duty.KAFKA_POSITIONS, Duty.KAFKA_ERRORS)
+                && Stream.of(Duty.KAFKA_WATERMARKS, Duty.KAFKA_COMMITS, Duty.KAFKA_POSITIONS, Duty.KAFKA_SEEK)
                         .anyMatch(Duty::isEnabled)) {
-            return new StreamKafkaP(original);
+            return new StreamKafkaP(original, context);
         }
         if (name.endsWith(".impl.WriteKafkaP")
                 && context.processingGuarantee() == ProcessingGuarantee.EXACTLY_ONCE

@@ -2,13 +2,18 @@ package jetagent.results;
 
 import static java.util.concurrent.TimeUnit.MILLISECONDS;
 
+import com.hazelcast.jet.RestartableException;
+import com.hazelcast.jet.Util;
 import com.hazelcast.jet.core.BroadcastKey;
 import com.hazelcast.jet.core.EventTimePolicy;
 import com.hazelcast.jet.core.Inbox;
 import com.hazelcast.jet.core.Outbox;
 import com.hazelcast.jet.core.Processor;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import jetagent.common.Duty;
 
 /**
@@ -27,13 +32,25 @@ final class StreamKafkaP extends ProcessorPatch {
     /** Null without the duty, or for a job without snapshots. */
     private KafkaPositions positions;
 
+    /** Null without the duty. */
+    private BadRecords badRecords;
+
+    private KafkaRequests requests;
+    private RestartableException unreadRequests;
+    private Context context;
     private Outbox snapshot;
     private boolean hasEngineSaved;
 
-    StreamKafkaP(Processor original) throws ReflectiveOperationException {
+    StreamKafkaP(Processor original, Context context) throws ReflectiveOperationException {
         super(original);
         source = new KafkaSource(original);
         commits = new KafkaCommits(source);
+        try {
+            requests = KafkaRequests.read(context);
+        } catch (RestartableException unavailable) {
+            // A failure of this constructor would let the source run without any correction.
+            unreadRequests = unavailable;
+        }
     }
 
     @Override
@@ -43,10 +60,15 @@ final class StreamKafkaP extends ProcessorPatch {
 
     @Override
     protected void initWrapper(Outbox outbox, Context context) {
+        if (unreadRequests != null) {
+            throw unreadRequests;
+        }
+        this.context = context;
         snapshot = outbox;
         if (context.snapshottingEnabled() && Duty.KAFKA_POSITIONS.isEnabled()) {
+            KafkaSeek seek = requests.seek == null ? null : new KafkaSeek(requests.seek, source, context);
             // If this job fails before its first snapshot, the next revision finds its start in the group.
-            positions = new KafkaPositions(source, context, findGaps(context), commits::commit);
+            positions = new KafkaPositions(source, context, findGaps(context), seek, commits::commit);
         }
         try {
             if (context.snapshottingEnabled() && Duty.KAFKA_COMMITS.isEnabled()) {
@@ -56,11 +78,11 @@ final class StreamKafkaP extends ProcessorPatch {
             context.logger().warning("This source commits records that no snapshot holds.", unsupported);
         }
         try {
-            if (Duty.KAFKA_ERRORS.isEnabled()) {
-                UnreadableRecords.nameInErrors(getWrapped());
+            if (Duty.KAFKA_SEEK.isEnabled()) {
+                badRecords = new BadRecords(source, requests, context);
             }
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
-            context.logger().warning("The errors of this source do not name their record.", unsupported);
+            context.logger().warning("This source can neither name nor skip a bad record.", unsupported);
         }
     }
 
@@ -84,7 +106,14 @@ final class StreamKafkaP extends ProcessorPatch {
         if (positions != null) {
             positions.update(Duration.ZERO);
         }
-        return !isWaiting && super.complete();
+        try {
+            return !isWaiting && super.complete();
+        } catch (RuntimeException failure) {
+            if (badRecords != null && badRecords.skipIfListed(failure)) {
+                return false;
+            }
+            throw failure;
+        }
     }
 
     /** A restored processor has its partitions without asking. */
@@ -119,7 +148,24 @@ final class StreamKafkaP extends ProcessorPatch {
         if (success) {
             commits.commitPrepared();
         }
+        if (success && positions != null) {
+            positions.snapshotCompleted();
+        }
         return super.snapshotCommitFinish(success);
+    }
+
+    /** The report must not hold up a restart, which may be due to a lost member. */
+    @Override
+    public void close() throws Exception {
+        try {
+            List<String> ranges = positions == null ? Collections.emptyList() : positions.describeReadSinceSnapshot();
+            if (badRecords != null && !ranges.isEmpty()) {
+                String execution = Util.idToString(context.executionId());
+                CompletableFuture.runAsync(() -> KafkaReport.add(context, "readSinceSnapshot", execution, ranges));
+            }
+        } finally {
+            super.close();
+        }
     }
 
     @Override

@@ -1,6 +1,6 @@
 /** The phase of a reconcile that writes the status and emits the events for its changes. */
 
-import { newlyReportedLosses } from "../../../api/common/lost-events-message.ts";
+import { newlyReportedLosses } from "../../../api/common/lost-records.ts";
 import { jetClusterResource } from "../../../api/jetcluster/group-version-resource.ts";
 import type { JetCluster, JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { statusFieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";

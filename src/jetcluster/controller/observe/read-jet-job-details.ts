@@ -1,9 +1,11 @@
 /** Turns the engine's job list, job configurations and execution records into the job facts of an observation. */
 
+import type { LostRecords } from "../../../api/common/lost-records.ts";
 import type { EngineJobs, Job, JobDetails, JobList } from "../../../engine/jobs/client.ts";
 import type { ExecutionRecord } from "../../../engine/jobs/job-config-and-record-codec.ts";
 import { unknown } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
+import { summarizeLines } from "../../../hazelcast/kafka-records.ts";
 import { snapshotsOverdueSince } from "../../../hazelcast/overdue-snapshots.ts";
 import type {
   JobFacts,
@@ -99,6 +101,7 @@ function buildJobFacts(
   const record = details?.record.known ? details.record.value : undefined;
   // The execution record was read after the job list, so it may show a suspension that the list does not show yet.
   const suspension = job.suspension ?? record?.suspension;
+  const lostRecords = details ? listLostRecords(details) : [];
   return {
     id: job.id,
     name: job.name,
@@ -116,11 +119,19 @@ function buildJobFacts(
     submittedAt: job.submittedAt,
     recordedAt: record?.timestamp,
     snapshotsOverdueSince: snapshotsOverdueSince(job, config, record, now),
-    lostEvents: details?.lostEvents,
-    lostOutput: details?.lostOutput,
+    ...(lostRecords.length > 0 && { lostRecords }),
     lastActive: undefined,
     completeness: completeness ?? { kind: "Small", chunks: 0 },
   };
+}
+
+function listLostRecords({ lostEvents, kafka: { lostInput, lostOutput } = {} }: JobDetails): LostRecords[] {
+  const aborted = lostOutput?.lines.reduce((sum, line) => sum + Number.parseInt(line, 10), 0);
+  return [
+    ...(lostInput ? [{ reason: "InputLost", extent: summarizeLines(lostInput.lines, 4) } as const] : []),
+    ...(aborted ? [{ reason: "OutputLost", extent: String(aborted) } as const] : []),
+    ...(lostEvents ? [{ reason: "JournalOverflowed", extent: String(lostEvents) } as const] : []),
+  ];
 }
 
 function lastSnapshotFacts(record: ExecutionRecord | undefined): SnapshotFacts | undefined {

@@ -3,6 +3,7 @@ import { migrationStatus } from "../../../api/jetcluster/migration.ts";
 import { archiveSchema } from "./archive-record-schema.ts";
 import { jobRecordsSchema, type SuspendedJob, suspendedJobSchema } from "./job-record-schemas.ts";
 import type { LossRecord } from "./loss-record.ts";
+import { lostRecordsNoticeSchema } from "./lost-records-notice.ts";
 import { mapRestoreSchema } from "./map-restore-record.ts";
 import { finishedOperationSchema, type LedgerOperation, operationSchema } from "./operation.ts";
 import {
@@ -49,15 +50,15 @@ const membershipChangeSchema = z.object({
 /** Records that a deletion timed out before the state was saved, with the names of the jobs that were running. */
 export const unsavedSchema = z.object({ at: z.string(), jobs: z.array(z.string()) });
 
+/** `memory` is both the request and the limit, and `cpu` is a request. */
+const defaultResourcesSchema = z.object({ memory: z.string().optional(), cpu: z.string().optional() });
+export type DefaultResources = z.output<typeof defaultResourcesSchema>;
+
 /**
  * The ledger holds only what the operator must remember between reconciles. It is stored in one annotation of the
  * StatefulSet. It is written before the step that it describes, and in the same patch as the replicas that it refers
  * to. Its transitions are in transitions.ts and in the files named `*-transitions.ts`.
  */
-/** `memory` is both the request and the limit, and `cpu` is a request. */
-const defaultResourcesSchema = z.object({ memory: z.string().optional(), cpu: z.string().optional() });
-export type DefaultResources = z.output<typeof defaultResourcesSchema>;
-
 export const ledgerSchema = z.object({
   /** Incremented with each write. When a lost ledger is recovered, the highest epoch wins. */
   epoch: z.int().min(1),
@@ -151,6 +152,7 @@ export const ledgerSchema = z.object({
   /** The last time that the user replaced the state of one map or JetJob. Recorded only with `spec.backup`. */
   partialRollback: z.object({ part: z.enum(["map", "job"]), name: z.string(), at: z.string() }).optional(),
   splits: splitRecordSchema.optional(),
+  lostRecords: lostRecordsNoticeSchema.optional(),
   /**
    * Set if this JetCluster is being deleted, or an earlier one was, without saving its state. It is kept until all
    * members have been seen, because they may be the same members, which still hold that state.
@@ -239,6 +241,16 @@ export function awaitsEmptyMembers(ledger: Ledger | undefined): boolean {
 /** Whether the ledger has a loss or a vanished job that the user has not decided on. */
 export function isLossRecorded({ loss, jobs }: Ledger): boolean {
   return loss !== undefined || (jobs?.vanished.length ?? 0) > 0;
+}
+
+/** Whether `acknowledge-loss` would apply to a loss of state, a split or a job that needs the user. These come first. */
+export function awaitsAcknowledgment(ledger: Ledger): boolean {
+  const isTakenByJobs = ledger.toSubmit?.length || ledger.jobs?.waiting.some(({ snapshots }) => snapshots.length === 0);
+  return isLossRecorded(ledger) || ledger.splits?.notice !== undefined || Boolean(isTakenByJobs);
+}
+
+export function mayAcknowledgeRecords(ledger: Ledger): boolean {
+  return (ledger.lostRecords?.open.length ?? 0) > 0 && !awaitsAcknowledgment(ledger);
 }
 
 /** Whether this cluster, or an earlier one on its PVC, was restored. One that began empty must not supersede another's copies. */

@@ -43,6 +43,7 @@ import { detectPartialLoss } from "./loss/detect-partial-loss.ts";
 import { releaseRepairSource } from "./loss/keep-repair-source.ts";
 import { identifyCluster, recordMembers } from "./loss/record-current-members.ts";
 import { blockOnTotalLoss } from "./loss/total-loss.ts";
+import { trackLostRecords } from "./loss/track-lost-records.ts";
 import { trackMapRestores } from "./loss/track-map-restores.ts";
 import { trackSplits } from "./loss/track-splits.ts";
 import { firstStep, type Rule, requires, unlessDeleting, withRepair } from "./rule-combinators.ts";
@@ -79,6 +80,7 @@ const rules: readonly Rule[] = [
     releaseJobLock,
     trackJetJobsToResubmit,
     trackJobs,
+    trackLostRecords,
     recordMemoryRisk,
     recordMemberPods,
     recordMembers,

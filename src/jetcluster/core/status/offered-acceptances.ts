@@ -1,5 +1,6 @@
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { mayAcknowledgeRecords } from "../ledger/ledger.ts";
 import { mayAcknowledgeMaps } from "../model/archive/current-map-restores.ts";
 import { hasLedger } from "../model/cluster-context.ts";
 import { isRunningOrStarting, unfinishedJobs } from "../model/jobs/job-status-queries.ts";
@@ -56,7 +57,7 @@ function acceptancesForJobs(assessment: Assessment): AcceptedAction[] {
     (job) => job.completeness.kind === "Incomplete" && isRunningOrStarting(job),
   );
   return [
-    ...(isMissingJobs ? (["acknowledge-loss"] as const) : []),
+    ...(isMissingJobs || (context.jobs?.known && mayAcknowledgeRecords(ledger)) ? (["acknowledge-loss"] as const) : []),
     ...suspended.flatMap((job) => resumeBlocker(context, job)?.accepts ?? []),
     ...(ledger.jobsOnHold ? (["resume-jobs"] as const) : []),
     ...(isLosing ? (["lose-data"] as const) : []),

@@ -11,6 +11,8 @@ import { addFinalizerPatch, removeFinalizerPatch } from "../../../runtime/finali
 import { WriteRejectedError } from "../../../runtime/rejected-write-backoff.ts";
 import { stagingKey } from "../../core/desired/helper-inputs.ts";
 import { uploadArguments } from "../../core/desired/launcher-command.ts";
+import { formatJobStamp } from "../../core/ledger/job-stamp.ts";
+import type { JobLedger } from "../../core/ledger/ledger.ts";
 import type { JobEffect } from "../../core/plan/step/step.ts";
 import { rememberPatch } from "../per-job-state.ts";
 import { removeJarsOfDeletedJob } from "./remove-unused-jars.ts";
@@ -57,9 +59,11 @@ export async function execute(context: EffectContext, effect: JobEffect): Promis
       return requireConfirmation(await deployer.cancel(commandTarget(context), effect.jobId, signal));
     case "Resume":
       if (effect.ledger) await writeLedger(context, effect.ledger);
+      await sendKafkaRequests(context, effect.ledger);
       return requireConfirmation(await jobs.resume(commandTarget(context), effect.jobId, signal));
     case "Submit":
       await writeLedger(context, effect.ledger);
+      await sendKafkaRequests(context, effect.ledger);
       return submit(context, effect);
     case "DeleteSnapshot":
       requireConfirmation(await deployer.deleteSnapshot(commandTarget(context), effect.name, signal));
@@ -72,6 +76,18 @@ function commandTarget({ deps, target }: EffectContext): MemberTarget {
   if (!deps.isLeader()) throw new NotLeaderError("an engine command");
   if (!target) throw new RangeError("an engine command was planned without a member");
   return target;
+}
+
+/** The agent reads these requests from the stamp when the job starts, so the job must not start with an older one. */
+async function sendKafkaRequests(context: EffectContext, written: JobLedger | undefined): Promise<void> {
+  const { deps, state, observation, signal } = context;
+  const ledger = written ?? (observation.ledger.kind === "ledger" ? observation.ledger.ledger : undefined);
+  if (!ledger?.kafka) return;
+  state.stampHash = undefined;
+  const { name } = observation.jetJob.metadata;
+  requireConfirmation(
+    await deps.engine.deployer.writeStamp(commandTarget(context), name, formatJobStamp(ledger), signal),
+  );
 }
 
 function requireConfirmation(answer: Answer<unknown>): void {

@@ -1,5 +1,5 @@
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
-import { newlyReportedLosses } from "../../../api/common/lost-events-message.ts";
+import { newlyReportedLosses } from "../../../api/common/lost-records.ts";
 import { statusFieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../../api/jetjob/labels-annotations-and-names.ts";

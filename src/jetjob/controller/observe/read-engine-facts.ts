@@ -120,8 +120,7 @@ function engineJob(job: Job, details: RawDetails | undefined, now: number): Engi
       recordedAt: record?.timestamp ?? 0,
       hasUnfinishedSnapshot: hasUnfinishedSnapshot(record),
       snapshotsOverdueSince: snapshotsOverdueSince(job, config, record, now),
-      lostEvents: details.lostEvents,
-      lostOutput: details.lostOutput,
+      kafka: details.kafka,
     },
   };
 }

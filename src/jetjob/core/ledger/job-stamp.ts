@@ -20,6 +20,7 @@ const stampSchema = ledgerSchema
     doubtfulStartFrom: true,
     copies: true,
     namedSnapshots: true,
+    kafka: true,
   })
   .extend({
     job: ownedJobSchema.omit({ restarts: true, failure: true, restored: true }).extend({ revision }).optional(),

@@ -4,6 +4,7 @@
  */
 
 import * as z from "zod";
+import { seek, skippedRange } from "../../../api/jetjob/kafka.ts";
 import { restartRiskSchema, stateShapeSchema } from "../../../hazelcast/state-shape.ts";
 import { isPlainObject } from "../../../lib/hash.ts";
 import { memoizeParser } from "../../../lib/memoize-parser.ts";
@@ -201,6 +202,25 @@ export const ledgerSchema = z.object({
   copies: z.array(z.object({ name: z.string(), at: z.string(), discarded: z.literal(true).optional() })).optional(),
   /** The last submitted jobs, newest first. A restored backup can bring one of them back. */
   history: z.array(historyEntrySchema).optional(),
+  /** What the agent reads from the stamp. `moving` is the seek that a start from that snapshot applies, which is -1 for none. */
+  kafka: z
+    .object({
+      skip: z.array(skippedRange).optional(),
+      moving: seek
+        .omit({ token: true, time: true })
+        .extend({ id: z.string(), jobId: z.string(), snapshotId: z.number(), timeMillis: z.number().optional() })
+        .optional(),
+    })
+    .optional(),
+  /** The hashes of the values of `spec.kafka.seek` that have begun, newest first, and what became of the last one. */
+  seeks: z
+    .object({
+      used: z.array(z.string()),
+      token: z.string(),
+      result: z.enum(["InProgress", "Succeeded", "Failed"]),
+      message: z.string(),
+    })
+    .optional(),
   lastError: z.object({ at: z.string(), revision: z.int(), message: z.string() }).optional(),
 });
 

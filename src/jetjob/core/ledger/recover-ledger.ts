@@ -18,7 +18,7 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
   const epoch = id === undefined && !rollout ? 1 : Math.floor(now / 1_000);
   const lastRevision = Math.max(number, rollout?.revision ?? 0, ...revisions.map(({ revision }) => revision));
   const restart = { seen: restartHash(jetJob) };
-  const empty: JobLedger = { v: jobLedgerVersion, epoch, lastRevision, restart, programs: {} };
+  const empty: JobLedger = { v: jobLedgerVersion, epoch, lastRevision, restart, programs: {}, ...recoverSeek(jetJob) };
   if (id === undefined) return empty;
   const program = programOf(spec);
   const revision = { number, hash: status.programHash ?? unknownProgram };
@@ -40,6 +40,18 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
       submittedAt: entry.submittedAt,
     })),
   };
+}
+
+/** A seek that is already in the spec may be old, and moving a job by surprise costs more than a new token. */
+function recoverSeek({ spec, status }: JetJob): Pick<JobLedger, "seeks"> {
+  const seek = spec.kafka?.seek;
+  if (!seek) return {};
+  const known = { used: [contentHash(seek)], token: seek.token };
+  if (status?.seek?.token === seek.token && status.seek.result === "Succeeded")
+    return { seeks: { ...known, result: "Succeeded", message: status.seek.message } };
+  const message =
+    "it was in the spec before the operator knew the job, so it may be old; to apply it, change the token";
+  return { seeks: { ...known, result: "Failed", message } };
 }
 
 /**

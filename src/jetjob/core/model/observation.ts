@@ -3,6 +3,7 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { SnapshotDelay } from "../../../hazelcast/blocked-jobs.ts";
 import type { JobFlow } from "../../../hazelcast/job-flow.ts";
+import type { KafkaReport } from "../../../hazelcast/kafka-records.ts";
 import type { RestartRisk, StateShape } from "../../../hazelcast/state-shape.ts";
 import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../lib/millis.ts";
@@ -59,7 +60,7 @@ export interface ClusterFacts extends ClusterForJobs {
   readonly backupFoundDamage?: boolean;
   /** It comes from the status, so only messages may use it. */
   readonly lacksJobClassesPatch?: boolean;
-  /** It comes from the status, and decides only which findings apply. */
+  /** It comes from the status, and decides only which findings apply and whether a seek is refused. */
   readonly lacksKafkaPatch?: boolean;
   /** Absent if the members' heap use is unknown. */
   readonly memory?:
@@ -134,10 +135,7 @@ export interface JobDetails {
   readonly hasUnfinishedSnapshot?: boolean;
   /** Set if the job executes, but its snapshots are overdue. It has completed none since this time. */
   readonly snapshotsOverdueSince?: Millis | undefined;
-  /** The events that left a journal before the job read them. Absent if none were reported in the last hour. */
-  readonly lostEvents?: number | undefined;
-  /** The records that Kafka aborted after their snapshot. Absent if none were reported in the last hour. */
-  readonly lostOutput?: number | undefined;
+  readonly kafka?: KafkaReport | undefined;
 }
 
 interface JobSnapshot {

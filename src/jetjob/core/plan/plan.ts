@@ -11,6 +11,7 @@ import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up
 import { planDeletion } from "./deletion.ts";
 import { findLoss, handleMissingJob, hasNewStartFrom, planAfterFailedStart } from "./handle-missing-job.ts";
 import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
+import { beginSeek, recordSeekResult, recordSkippedRecords } from "./kafka-requests.ts";
 import { handleSnapshotRequest } from "./named-snapshots.ts";
 import { recognizeStampedJob } from "./recognize-job.ts";
 import { recordRestore } from "./record-restore.ts";
@@ -49,7 +50,7 @@ export function planJob(observation: JobObservation): JobStep {
   const policy = recordDeletionPolicy({ jetJob, ledger }, jetJob.spec.deletionPolicy);
   if (policy) return policy;
   if (reading.kind === "absent") return act({ kind: "WriteLedger", ledger }, "creating the ledger");
-  const request = recordRestartRequest({ jetJob, ledger });
+  const request = recordRestartRequest({ jetJob, ledger }) ?? recordSkippedRecords({ jetJob, ledger });
   if (request) return request;
   const name = observation.unownedConfigMap;
   if (name !== undefined) return act({ kind: "AdoptConfigMap", name }, `adopting the ConfigMap ${name}`);
@@ -74,6 +75,7 @@ function planWithCluster(context: JobContext): JobStep {
     recognizeStampedJob(context) ??
     identifyOtherJob(context) ??
     recordRestore(context) ??
+    recordSeekResult(context) ??
     handleSnapshotRequest(context) ??
     handleMissingJob(context) ??
     recordAppliedStartFrom(context) ??
@@ -89,7 +91,7 @@ function planWithCluster(context: JobContext): JobStep {
   const isJobInUse =
     !rollout || rollout.step === "Verifying" || (rollout.step === "Preparing" && rollout.kind !== "Rollback");
   if (change && (!isJobInUse || awaitsReplacement(context, change))) return change;
-  const upkeep = suspendOrResume(context) ?? reportDamage(context);
+  const upkeep = beginSeek(context) ?? suspendOrResume(context) ?? reportDamage(context);
   if (upkeep?.kind === "effect") return upkeep;
   return (
     deleteUnusedCopy(context) ?? change ?? upkeep ?? reportRollback(context) ?? awaitLateVerification(context) ?? done

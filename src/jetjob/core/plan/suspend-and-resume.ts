@@ -3,7 +3,7 @@
 import { exponentialDelay } from "../../../lib/backoff.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
-import { nextLedger, type OwnedJob } from "../ledger/ledger.ts";
+import { type JobLedger, nextLedger, type OwnedJob } from "../ledger/ledger.ts";
 import { isBeingRetained, type JobContext, timeOf } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";
 import { heldByCluster } from "./checks/cluster-available.ts";
@@ -13,7 +13,7 @@ import { snapshotsComplete, snapshotUndamaged } from "./checks/snapshots-complet
 import { lateRollback } from "./rollout/late-rollback.ts";
 import { awaitProof, hasProvenItself, interruptVerification, verified } from "./rollout/verify.ts";
 import { classRemedy } from "./step/class-remedies.ts";
-import { unknownTransactionRemedy } from "./step/kafka-remedies.ts";
+import { badRecordRemedy, unknownTransactionRemedy } from "./step/kafka-remedies.ts";
 import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, inProgress, type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
 import { suspendJob } from "./stop-job.ts";
@@ -94,20 +94,29 @@ function recordFailure(context: JobContext, job: OwnedJob, message: string): Job
   return record(context, change, `job ${job.id} failed: ${message}`, warning("JobFailed"));
 }
 
-function awaitBackOff(context: JobContext, { error }: EngineJob, { failure }: OwnedJob): JobStep | undefined {
+/** Lets a failed job start again at once, because the user has removed a cause. */
+export function withoutBackOff({ job }: JobLedger): Pick<JobLedger, "job"> {
+  if (!job?.failure) return {};
+  const at = new Date(Date.parse(job.failure.at) - firstRestartMillis).toISOString();
+  return { job: { ...job, failure: { ...job.failure, at, count: 1, since: undefined } } };
+}
+
+function awaitBackOff(context: JobContext, job: EngineJob, { failure }: OwnedJob): JobStep | undefined {
+  const { error } = job;
   const { now, jetJob, engine, cluster } = context;
   if (error === undefined || !failure) return undefined;
   const at = Date.parse(failure.at) + exponentialDelay(firstRestartMillis, failure.count - 1, maxRestartMillis);
   if (now >= at) return undefined;
   const resumeAt = Math.max(at, engine.stableSince + cluster.settleMillis);
   const rollback = lateRollback(context);
-  const remedies = [failureRemedy(context, error), ...(rollback ? [rollback.remedy] : [])];
+  const skip = badRecordRemedy(context, job);
+  const remedies = [failureRemedy(context, error), ...[skip, rollback].flatMap((each) => each?.remedy ?? [])];
   return waitFor({
     check: "JobFailed",
     observed: `the job failed: ${error}`,
     needed: "a running job",
     remedy: `${remedies.join("; ")}; the operator resumes the job at ${toApiTimestamp(resumeAt)}`,
-    command: rollback?.command ?? jobLogsCommand(jetJob),
+    command: skip?.command ?? rollback?.command ?? jobLogsCommand(jetJob),
   });
 }
 

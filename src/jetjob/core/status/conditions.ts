@@ -1,7 +1,6 @@
 /** The conditions of a JetJob. Reconciling and Stalled follow the kstatus convention that True is the abnormal state. */
 
 import { conditionEntry, waitDeadlineMillis } from "../../../api/common/condition-and-blocker-entries.ts";
-import { describeLostRecords } from "../../../api/common/lost-events-message.ts";
 import type { BlockedBy, Condition } from "../../../api/common/shared-status-schemas.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { JobPhase } from "../../../api/jetjob/status.ts";
@@ -13,6 +12,7 @@ import { type JobStep, onlyWait } from "../plan/step/step.ts";
 import { seriesMillis } from "../plan/suspend-and-resume.ts";
 import { describeFlowWarnings } from "./flow-status.ts";
 import type { PhaseInputs } from "./phase.ts";
+import { lossWarnings } from "./program-warnings.ts";
 
 interface ConditionInputs extends PhaseInputs {
   readonly step: JobStep;
@@ -42,7 +42,9 @@ function ready(inputs: ConditionInputs): Result {
   if (isAtRest(inputs)) {
     if (phase === "Stable") {
       const restore = ledger.job?.restored ? ` It ${describeRestore(ledger.job.restored)}.` : "";
-      const losses = ["", ...describeLostRecords("the job", inputs.owned?.details ?? {})].join(" ");
+      const losses = lossWarnings(inputs.observation)
+        .map(({ message }) => ` ${message}`)
+        .join("");
       return {
         status: "True",
         reason: "Running",

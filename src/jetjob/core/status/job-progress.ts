@@ -11,6 +11,7 @@ import type { JobLedger } from "../ledger/ledger.ts";
 import type { EngineJob, JobDetails, JobObservation } from "../model/observation.ts";
 import { jobLogsCommand } from "../plan/step/kubectl-commands.ts";
 import { type JobBlocker, onlyWait } from "../plan/step/step.ts";
+import { futureWatermarkBlocker } from "./future-watermark.ts";
 
 export interface ProgressInputs {
   readonly observation: JobObservation;
@@ -92,7 +93,7 @@ export function progressBlocker(inputs: ProgressInputs, blockage: Blockage | und
   const { observation, owned } = inputs;
   if (owned?.status !== "RUNNING" && owned?.status !== "COMPLETING") return undefined;
   const command = jobLogsCommand(observation.jetJob);
-  if (!blockage) return unprovenRecovery(inputs, command);
+  if (!blockage) return unprovenRecovery(inputs, command) ?? futureWatermarkBlocker(observation);
   const { since, stage } = blockage;
   const { namespace } = observation.jetJob.metadata;
   const remedy =

@@ -1,5 +1,6 @@
 /** Warns about what the preparation has found in a program that runs now, but can give wrong results later. */
 
+import { describeLostRecords } from "../../../api/common/lost-records.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import { numberedStages, type RestartRisk } from "../../../hazelcast/state-shape.ts";
@@ -40,6 +41,16 @@ export function lastingWarnings(spec: Acceptances, { job, programs }: JobLedger)
     .slice(0, statusLimit.jobs)
     .map(({ reason, message }) => ({ reason, message: truncateText(message, statusLimit.text) }));
   return warnings.length > 0 ? { warnings } : {};
+}
+
+/** Returns the losses of all jobs of this name that the user has not acknowledged on the cluster. */
+export function lossWarnings({ cluster, jetJob }: JobObservation): NonNullable<JetJobStatus["warnings"]> {
+  return (cluster?.lostRecords ?? [])
+    .filter(({ name }) => name === jetJob.metadata.name)
+    .map((loss) => ({
+      reason: loss.reason,
+      message: truncateText(describeLostRecords("the job", loss), statusLimit.text),
+    }));
 }
 
 function describeFindings(spec: Acceptances, risks: readonly RestartRisk[] | undefined) {

@@ -10,12 +10,13 @@ import { recoverLedger } from "../ledger/recover-ledger.ts";
 import { deletionPolicyInEffect } from "../model/deletion-policy.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";
 import { acceptancesOn } from "../plan/checks/findings-accepted.ts";
+import { pendingSeek } from "../plan/kafka-requests.ts";
 import type { JobBlocker, JobStep } from "../plan/step/step.ts";
 import { jobConditions } from "./conditions.ts";
 import { flowStatus, refreshMillis } from "./flow-status.ts";
 import { type Blockage, findBlockage, progressBlocker } from "./job-progress.ts";
 import { jobPhase } from "./phase.ts";
-import { lastingWarnings } from "./program-warnings.ts";
+import { lastingWarnings, lossWarnings } from "./program-warnings.ts";
 
 /** Builds the status from the observation and the planned step. It does not change while nothing happens. */
 export function buildJobStatus(observation: JobObservation, step: JobStep): JetJobStatus {
@@ -40,7 +41,8 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     phase,
     ...(jobStatus && { jobStatus }),
     ...describeLedger(ledger),
-    ...lastingWarnings(acceptancesOn(observation.cluster, jetJob.spec), ledger),
+    ...describeWarnings(observation, ledger),
+    ...describeSeek(observation, ledger),
     ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),
     ...(flow && { flow }),
@@ -117,6 +119,21 @@ function describeLedger({
     ...(replacement && { stateReplacedAt: apiTime(replacement.submittedAt) }),
     ...(snapshotCopies.length > 0 && { snapshotCopies: snapshotCopies.slice(-statusLimit.jobs) }),
   };
+}
+
+function describeWarnings(observation: JobObservation, ledger: JobLedger): JetJobStatus {
+  const findings = lastingWarnings(acceptancesOn(observation.cluster, observation.jetJob.spec), ledger).warnings ?? [];
+  const warnings = [...lossWarnings(observation), ...findings].slice(0, statusLimit.jobs);
+  return warnings.length > 0 ? { warnings } : {};
+}
+
+function describeSeek({ jetJob }: JobObservation, ledger: JobLedger): JetJobStatus {
+  const pending = pendingSeek({ jetJob, ledger });
+  const waiting = "the seek begins when the job may run with the program in its spec";
+  if (pending) return { seek: { token: pending.token, result: "Pending", message: waiting } };
+  if (!ledger.seeks) return {};
+  const { token, result, message } = ledger.seeks;
+  return { seek: { token, result, message: truncateText(message, statusLimit.text) } };
 }
 
 function describeSnapshotRequest({ snapshotRequest }: JobLedger): JetJobStatus {

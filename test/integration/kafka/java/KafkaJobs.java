@@ -1,15 +1,19 @@
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.jet.Job;
 import com.hazelcast.jet.Util;
+import com.hazelcast.jet.aggregate.AggregateOperations;
 import com.hazelcast.jet.config.JobConfig;
 import com.hazelcast.jet.config.ProcessingGuarantee;
 import com.hazelcast.jet.impl.AbstractJobProxy;
 import com.hazelcast.jet.kafka.KafkaSinks;
 import com.hazelcast.jet.kafka.KafkaSources;
 import com.hazelcast.jet.pipeline.*;
+import java.nio.ByteBuffer;
 import java.util.*;
 import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.producer.*;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.*;
 
 /** Writes topics and submits jobs that read them. It runs inside a test member. */
@@ -38,6 +42,19 @@ public class KafkaJobs {
                 try (Admin admin = Admin.create(settings())) {
                     return admin.createPartitions(Map.of(command[1], NewPartitions.increaseTo(Integer.parseInt(command[2])))).all().get();
                 }
+            case "trim":
+                try (Admin admin = Admin.create(settings())) {
+                    RecordsToDelete before = RecordsToDelete.beforeOffset(Long.parseLong(command[2]));
+                    return admin.deleteRecords(Map.of(new TopicPartition(command[1], 0), before)).all().get();
+                }
+            case "recreate":
+                try (Admin admin = Admin.create(settings())) {
+                    admin.deleteTopics(List.of(command[1])).all().get();
+                    return admin.createTopics(List.of(new NewTopic(command[1], 1, (short) 1))).all().get();
+                }
+            case "sum":
+            case "windows":
+                return aggregate(command[1], command[0]);
             case "append":
                 return append(command[1], Integer.parseInt(command[2]), Integer.parseInt(command[3]), command[4].split(",", -1));
             case "transactions":
@@ -161,6 +178,55 @@ public class KafkaJobs {
         JobConfig config = new JobConfig()
                 .setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE)
                 .setSnapshotIntervalMillis(snapshotMillis)
+                .setSuspendOnFailure(true);
+        return Hazelcast.getAllHazelcastInstances().iterator().next().getJet().newJob(pipeline, config).getIdString();
+    }
+
+    /** Fails on the value "deserializer". */
+    public static class StrictDeserializer extends StringDeserializer {
+        @Override
+        public String deserialize(String topic, byte[] data) {
+            return requireValid(super.deserialize(topic, data));
+        }
+
+        @Override
+        public String deserialize(String topic, Headers headers, ByteBuffer data) {
+            return requireValid(super.deserialize(topic, headers, data));
+        }
+
+        private static String requireValid(String value) {
+            if (value.equals("deserializer")) throw new IllegalArgumentException("not valid");
+            return value;
+        }
+    }
+
+    /** Adds up a topic's numbers, or counts them as times in windows of a second. The job and its map have the topic's name. */
+    private static String aggregate(String topic, String kind) {
+        Properties settings = settings("key.deserializer=" + IntegerDeserializer.class.getName());
+        settings.put("value.deserializer", StrictDeserializer.class.getName());
+        Pipeline pipeline = Pipeline.create();
+        StreamSourceStage<Long> numbers =
+                pipeline.readFrom(KafkaSources.<Integer, String, Long>kafka(settings, record -> Long.valueOf(record.value()), topic));
+        if (kind.equals("windows")) {
+            numbers.withTimestamps(time -> time, 0)
+                    .setLocalParallelism(1)
+                    .window(WindowDefinition.tumbling(1_000))
+                    .aggregate(AggregateOperations.counting())
+                    .writeTo(Sinks.map(topic, window -> window.end(), window -> window.result()));
+        } else {
+            numbers.withoutTimestamps()
+                    .setLocalParallelism(1)
+                    .map(number -> {
+                        if (number < 0) throw new IllegalArgumentException("negative");
+                        return number;
+                    })
+                    .rollingAggregate(AggregateOperations.summingLong(number -> number))
+                    .writeTo(Sinks.map(topic, sum -> "sum", sum -> sum));
+        }
+        JobConfig config = new JobConfig()
+                .setName(topic)
+                .setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE)
+                .setSnapshotIntervalMillis(500)
                 .setSuspendOnFailure(true);
         return Hazelcast.getAllHazelcastInstances().iterator().next().getJet().newJob(pipeline, config).getIdString();
     }

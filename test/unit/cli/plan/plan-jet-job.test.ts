@@ -148,7 +148,7 @@ test("a completed job does not run again", () => {
 });
 
 test("names a Kafka mapping that can skip records on members without the patch", () => {
-  const members = [{ name: "orders-0", state: "Active", lacksKafkaPatch: true } as const];
+  const members = [{ pod: "orders-0", state: "Active", lacksKafkaPatch: true } as const];
   api.objects["jetclusters"] = [cluster("orders", { members }, allowed)];
   store(jetJob("fraud"));
   const sql = { statement: "SINK INTO a SELECT * FROM b", mappings: ["CREATE OR REPLACE MAPPING b TYPE Kafka"] };

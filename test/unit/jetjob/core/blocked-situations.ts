@@ -1,4 +1,5 @@
 import type { JobBlockReason } from "../../../../src/api/reasons/job-reasons.ts";
+import type { JobFlow } from "../../../../src/hazelcast/job-flow.ts";
 import type { JobObservation } from "../../../../src/jetjob/core/model/observation.ts";
 import { canceled, created, edit, failed, runningJob, sql, unavailable } from "./job-fixture.ts";
 import { runUntil, settle } from "./run-planner.ts";
@@ -19,6 +20,12 @@ const suspended = edit(stable, { job: { status: "SUSPENDED" } });
 const doubt = (state: "Incomplete" | "Unchecked") => ({ cluster: { doubtfulSnapshots: { [firstJobId]: state } } });
 const sqlUpgrade = runUntil("wait WaitingForLock", settle(created, { spec: sql("alerts") }), { spec: sql("alarms") });
 const unloadable = { ...canceled, wasCanceled: false, error: "ClassNotFoundException" };
+
+const droppingAll: JobFlow = {
+  ...{ executionId: "e", collectedAt: 0, sampledMillis: 0, quietMillis: 0, itemsIn: 10, itemsOut: 0 },
+  ...{ stages: [], waitingAt: undefined, stuckMillis: 0 },
+  futureWatermark: { stage: "window", received: 10, dropped: 10, droppedInRow: 10 },
+};
 
 /** For each reason, an observation that has it, and the names that its explanation must contain. */
 export const blockedSituations: Record<JobBlockReason, readonly [JobObservation, ...names: string[]]> = {
@@ -83,4 +90,5 @@ export const blockedSituations: Record<JobBlockReason, readonly [JobObservation,
   Verifying: [verifying, "RUNNING"],
   ViewSettling: [edit(suspended, { engine: { stableSince: stable.now } }), "spec.splitBrain.settleSeconds"],
   WaitingForLock: [edit(prepared, { cluster: { lock: { name: "billing", uid: "other", token: "1" } } }), "billing"],
+  WatermarkInFuture: [edit(stable, { observation: { flow: droppingAll } }), "window", "--reset-watermark"],
 };

@@ -11,6 +11,7 @@ import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { archiveName, type RepairSource } from "../../ledger/archive-record-schema.ts";
 import { awaitsEmptyMembers, isLossRecorded, type JobLock, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { hasGoodCopy, lastGoodCopy } from "../../ledger/loss-record.ts";
+import type { OpenLoss } from "../../ledger/lost-records-notice.ts";
 import { expectsAutomaticRestore } from "../archive/automatic-restore.ts";
 import { asRepairSource, copyForJobRepair, savedJobNames } from "../loss/job-repair-source.ts";
 import { observedLedger } from "../observed-ledger.ts";
@@ -72,6 +73,8 @@ export interface ClusterForJobs extends RestoreForJobs {
   /** Set if the engine's own persistence will restart the stopped cluster's jobs, so that the operator cannot keep one suspended. */
   readonly restartsJobsByItself?: true;
   readonly lock: JobLock | undefined;
+  /** The lost input and output of jobs that the user has not acknowledged. */
+  readonly lostRecords?: readonly OpenLoss[];
   /** Whether a loss from before the last stop is still unacknowledged. */
   readonly hasEarlierLoss?: boolean;
   /**
@@ -133,6 +136,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
     ...(ledger?.changing && { isChanging: true }),
     ...(ledger?.stopped?.lossless && !usesArchive({ cluster }) && { restartsJobsByItself: true }),
     lock: ledger?.jobLock,
+    ...(ledger?.lostRecords && { lostRecords: ledger.lostRecords.open }),
     ...(ledger?.loss?.kind === "BeforeStop" && { hasEarlierLoss: true }),
     ...(ledger?.jobsOnHold && {
       hold: { command: acceptValueCommand(cluster.metadata, acceptanceValue(cluster, ledger.accepted, "resume-jobs")) },

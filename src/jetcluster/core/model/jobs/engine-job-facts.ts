@@ -1,5 +1,6 @@
 /** What an observation contains about the jobs in the engine. The facts about JetJobs are in jet-job-facts.ts. */
 
+import type { LostRecords } from "../../../../api/common/lost-records.ts";
 import type { SnapshotDelay } from "../../../../hazelcast/blocked-jobs.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 
@@ -73,10 +74,8 @@ export interface JobFacts {
   readonly recordedAt: Millis | undefined;
   /** Set if the job executes, but its snapshots are overdue. It has completed none since this time. */
   readonly snapshotsOverdueSince?: Millis | undefined;
-  /** The events that left a journal before the job read them. Absent if none were reported in the last hour. */
-  readonly lostEvents?: number | undefined;
-  /** The records that Kafka aborted after their snapshot. Absent if none were reported in the last hour. */
-  readonly lostOutput?: number | undefined;
+  /** What the members report now. The ledger keeps it for longer. */
+  readonly lostRecords?: readonly LostRecords[];
   /**
    * For a job that is neither running nor suspended: how long the operator has seen it in transition, and how long it
    * has made no progress. These are durations, because they are measured with a different clock than the observation's.

@@ -1,5 +1,6 @@
-import { describeLostRecords } from "../../../../api/common/lost-events-message.ts";
+import { describeLostRecords } from "../../../../api/common/lost-records.ts";
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
+import { mayAcknowledgeRecords } from "../../ledger/ledger.ts";
 import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { hasDamagedSnapshot, isRunningOrStarting, nameAndId } from "../../model/jobs/job-status-queries.ts";
@@ -46,8 +47,7 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   const unhealthy = jobProblems(context);
   const losing = describeIncompleteSnapshots(context);
   const waiting = describeWaitingJobs(assessment);
-  const jobs = jobsWithoutDryRuns(context);
-  const losses = jobs.flatMap((job) => describeLostRecords(`job ${nameAndId(job)}`, job));
+  const losses = describeOpenLosses(context);
   const message = [gone, losing, ...unhealthy.map(sentence), ...waiting, ...losses]
     .filter((text) => text !== undefined)
     .join(" ");
@@ -58,9 +58,21 @@ export function jobsHealthy(assessment: Assessment): ConditionResult {
   if (waiting.length > 0) return { type, status: "False", reason: "JobsWaiting", message };
   const again = describeJobsToSubmit(assessment);
   if (again) return { type, status: "False", reason: "JobsToSubmit", message: [again, ...losses].join(" ") };
-  if (jobs.some((job) => job.lostOutput)) return { type, status: "False", reason: "OutputLost", message };
-  if (losses.length > 0) return { type, status: "False", reason: "JournalOverflowed", message };
+  const reason = context.ledger?.lostRecords?.open[0]?.reason;
+  if (reason) return { type, status: "False", reason, message };
   return healthyUnlessInDoubt(assessment);
+}
+
+function describeOpenLosses(context: ClusterContext): string[] {
+  const { ledger } = context;
+  const losses = (ledger?.lostRecords?.open ?? []).map(({ jobId: id, name, ...loss }) =>
+    describeLostRecords(`job ${nameAndId({ id, name })}`, loss),
+  );
+  if (!ledger || !mayAcknowledgeRecords(ledger)) return losses;
+  return [
+    ...losses,
+    `To clear this message (the command deletes nothing): ${acceptCommand(context, "acknowledge-loss")}`,
+  ];
 }
 
 /** No job is known to have a problem. The condition is Unknown if one cannot be ruled out. */

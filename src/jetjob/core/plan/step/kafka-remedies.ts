@@ -1,3 +1,31 @@
+import { findRecordName, summarizeLines } from "../../../../hazelcast/kafka-records.ts";
+import type { JobContext } from "../../model/job-context.ts";
+import type { EngineJob } from "../../model/observation.ts";
+
+/** Says how to get past the Kafka record on which a job has failed, or where that record must be. */
+export function badRecordRemedy(
+  { jetJob: { metadata }, cluster }: Pick<JobContext, "jetJob" | "cluster">,
+  { error = "", details }: EngineJob,
+): { readonly remedy: string; readonly command?: string } | undefined {
+  const record = findRecordName(error);
+  if (cluster.lacksKafkaPatch)
+    return (
+      record && {
+        remedy: "or, to be able to skip the record, first restart the JetCluster, which loads the current agent",
+      }
+    );
+  const seek = `kubectl jet seek -n ${metadata.namespace} jetjob/${metadata.name}`;
+  if (record) {
+    const command = `${seek} --topic=${record.topic} --partition=${record.partition} --skip=${record.offset}`;
+    return { remedy: "or leave out this one record with the command, which keeps the state", command };
+  }
+  const read = details?.kafka?.readSinceSnapshot;
+  if (!read || read.at < (details?.snapshot?.stats?.endedAt ?? 0)) return undefined;
+  return {
+    remedy: `if a record causes it, that is among ${summarizeLines(read.lines, 6)}, and ${seek} --topic=TOPIC --partition=NUMBER --skip=OFFSET leaves it out`,
+  };
+}
+
 /**
  * An at-least-once sink ignores the transactions in its snapshot, and saves none.
  * @param error A text that contains the result of `summarizeJobFailure`.
@@ -6,6 +34,6 @@ export function unknownTransactionRemedy(error: string): string | undefined {
   return error.includes("InvalidPidMappingException")
     ? "the Kafka brokers do not know the job's transactions, because those have expired or belong to other brokers; " +
         "if every start fails, keep the state by running one revision with spec.config.processingGuarantee: AtLeastOnce, " +
-        'as "Expired transactions" in docs/guide/connectors.md describes'
+        'as "Expired transactions" in docs/guide/kafka.md describes'
     : undefined;
 }

@@ -4,6 +4,8 @@ import { clusterContext } from "../../../../../src/jetcluster/core/model/cluster
 import { outdatedAgentHashes } from "../../../../../src/jetcluster/core/model/membership/outdated-agent.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { agentWarning } from "../../../../../src/jetcluster/core/status/agent-warning.ts";
+import { assess } from "../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { buildStatus } from "../../../../../src/jetcluster/core/status/status.ts";
 import { statusOf } from "../jet-job-fixture.ts";
 import { type Case, formedLedger, now, observe } from "../observation-fixture.ts";
 import { summarizeStep } from "../plan/summarize-step.ts";
@@ -28,7 +30,8 @@ test.each([
   [patched, true],
   [{ ...patched, version: 5, resultsPatched: false }, true],
 ])("with the agent %j, a member's lacksKafkaPatch is %s", (first, expected) => {
-  expect(statusOf(withFirstAgent(first, {})).members?.[0]?.lacksKafkaPatch).toBe(expected);
+  const observation = withFirstAgent(first, {});
+  expect(buildStatus(assess(observation, plan(observation))).members?.[0]?.lacksKafkaPatch).toBe(expected);
 });
 
 test.each([

@@ -83,15 +83,14 @@ describe("JobsHealthy", () => {
     expect(jobsHealthy({ jobs: [suspended] })).toMatch(/^True JobsRunning/);
   });
 
-  test("names a job that has lost events of a journal, also beside another problem", () => {
-    const reader = { id: "r", name: "reader", lostEvents: 131 };
-    expect(jobsHealthy({ jobs: [reader] })).toEqual(naming(/^False JournalOverflowed: /, "reader (r)", "131"));
-    expect(jobsHealthy({ jobs: [reader, { ...suspended, suspension: "boom" }] })).toEqual(naming("boom", "131"));
-  });
-
-  test("names a job whose output Kafka has aborted", () => {
-    const writer = { id: "w", name: "writer", lostOutput: 17 };
-    expect(jobsHealthy({ jobs: [writer] })).toEqual(naming(/^False OutputLost: /, "writer (w)", "17 records"));
+  test.each([
+    ["JournalOverflowed", "Up to 131 events"],
+    ["OutputLost", "131 records"],
+  ] as const)("names a job with the loss %s, also beside another problem", (reason, extent) => {
+    const open = [{ jobId: "r", name: "reader", reason, extent: "131", at: new Date(now).toISOString() }];
+    const ledger = { ...formedLedger(3), lostRecords: { open, acknowledged: [] } };
+    expect(jobsHealthy({ ledger })).toEqual(naming(`False ${reason}: `, "reader (r)", extent));
+    expect(jobsHealthy({ ledger, jobs: [{ ...suspended, suspension: "boom" }] })).toEqual(naming("boom", extent));
   });
 
   test("distinguishes a damaged snapshot from other failures, and quotes the engine's message", () => {

@@ -1,0 +1,117 @@
+package jetagent.results;
+
+import static jetagent.common.Fields.field;
+
+import com.hazelcast.function.FunctionEx;
+import com.hazelcast.function.ToLongFunctionEx;
+import com.hazelcast.jet.JetException;
+import com.hazelcast.jet.core.Processor;
+import java.util.concurrent.TimeUnit;
+import java.util.function.ToLongFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Names the Kafka record on which a source fails, or which is dated in the future, and skips the records that the user has listed. */
+final class BadRecords {
+    /** This is how the client names a record that it cannot deserialize. src/hazelcast/kafka-records.ts reads the same text. */
+    private static final Pattern NAME = Pattern.compile("for partition ([\\w.-]+)-(\\d+) at offset (\\d+)");
+
+    private static final long FUTURE_MILLIS = TimeUnit.MINUTES.toMillis(10);
+
+    private final KafkaSource source;
+    private final KafkaRequests requests;
+    private final Processor.Context context;
+    /** The engine asks for a record's timestamp just after its projection. */
+    private Object record;
+    /** Only a later timestamp needs a look at the clock. */
+    private long plausibleUntil;
+
+    BadRecords(KafkaSource source, KafkaRequests requests, Processor.Context context) throws ReflectiveOperationException {
+        this.source = source;
+        this.requests = requests;
+        this.context = context;
+        PrivateField<FunctionEx<Object, Object>> projection = new PrivateField<>(source.processor, "projectionFn");
+        PrivateField<ToLongFunction<Object>> timestamp =
+                new PrivateField<>(field(source.processor, "eventTimeMapper"), "timestampFn");
+        projection.set(inProjection(projection.get()));
+        if (timestamp.get() != null) {
+            timestamp.set(inTimestamp(timestamp.get()));
+        }
+    }
+
+    /** The engine drops a record whose projection is null. */
+    private FunctionEx<Object, Object> inProjection(FunctionEx<Object, Object> project) {
+        return next -> {
+            record = next;
+            if (requests.skipsAnything() && isSkipped(source.topicOfRecord(next), source.partitionOfRecord(next), source.offsetOfRecord(next))) {
+                return null;
+            }
+            try {
+                return project.apply(next);
+            } catch (Exception failure) {
+                addNameTo(failure);
+                throw failure;
+            }
+        };
+    }
+
+    private ToLongFunctionEx<Object> inTimestamp(ToLongFunction<Object> timestampOf) {
+        return item -> {
+            try {
+                long timestamp = timestampOf.applyAsLong(item);
+                if (timestamp > plausibleUntil) {
+                    logIfInFuture(timestamp);
+                }
+                return timestamp;
+            } catch (Exception failure) {
+                addNameTo(failure);
+                throw failure;
+            }
+        };
+    }
+
+    /** Only the first such record is logged, because a job may count its time in another unit. */
+    private void logIfInFuture(long timestamp) {
+        plausibleUntil = System.currentTimeMillis() + FUTURE_MILLIS;
+        if (timestamp > plausibleUntil) {
+            plausibleUntil = Long.MAX_VALUE;
+            context.logger().warning("The record " + name() + " has the timestamp " + timestamp + ", which is in the future.");
+        }
+    }
+
+    /** Returns whether the failure is about a listed record that the client cannot deserialize, which is then passed. */
+    boolean skipIfListed(RuntimeException failure) {
+        Matcher named = NAME.matcher(String.valueOf(failure.getMessage()));
+        if (!requests.skipsAnything() || !named.find()) {
+            return false;
+        }
+        int number = Integer.parseInt(named.group(2));
+        long offset = Long.parseLong(named.group(3));
+        for (Object partition : source.partitions()) {
+            if (source.topicOf(partition).equals(named.group(1)) && source.numberOf(partition) == number && isSkipped(named.group(1), number, offset)) {
+                source.moveTo(partition, offset + 1);
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isSkipped(String topic, int partition, long offset) {
+        boolean isListed = requests.skips(topic, partition, offset);
+        if (isListed) {
+            context.logger().warning("Skipping offset " + offset + " in partition " + partition + " of topic " + topic + ", as spec.kafka.skip requests.");
+        }
+        return isListed;
+    }
+
+    /** The name is a suppressed exception, because the engine decides by the error's class whether to restart the job. */
+    private void addNameTo(Exception failure) {
+        JetException name = new JetException("Error reading the record " + name());
+        name.setStackTrace(new StackTraceElement[0]);
+        failure.addSuppressed(name);
+    }
+
+    private String name() {
+        return "for partition " + source.topicOfRecord(record) + "-" + source.partitionOfRecord(record) + " at offset " + source.offsetOfRecord(record);
+    }
+}

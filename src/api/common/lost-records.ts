@@ -1,0 +1,43 @@
+/** Describes the input that a job could no longer read, and the output that Kafka has discarded. */
+
+export const recordLossReasons = ["InputLost", "OutputLost", "JournalOverflowed"] as const;
+export type LossReason = (typeof recordLossReasons)[number];
+
+export interface LostRecords {
+  readonly reason: LossReason;
+  /** The offsets for `InputLost`, and otherwise a number. That of a journal includes events that the source would have filtered out. */
+  readonly extent: string;
+}
+
+const markers: Record<LossReason, string> = {
+  InputLost: "Kafka no longer had records that",
+  OutputLost: "because Kafka aborted their transaction",
+  JournalOverflowed: "left an event journal before",
+};
+
+export function describeLostRecords(job: string, { reason, extent }: LostRecords): string {
+  switch (reason) {
+    case "InputLost":
+      return (
+        `${markers.InputLost} ${job} had yet to read, so its results lack them: ${extent}. ` +
+        "Keep the topic's retention above the longest suspension or lag."
+      );
+    case "OutputLost":
+      return (
+        `${extent} records that ${job} wrote are lost, ${markers.OutputLost} before the job could commit it. ` +
+        "To write them again, start the job from an older snapshot. " +
+        "Raise the sink's transaction.timeout.ms and the brokers' transaction.max.timeout.ms above the longest outage."
+      );
+    case "JournalOverflowed":
+      return (
+        `Up to ${extent} events ${markers.JournalOverflowed} ${job} read them, so its results may lack them. ` +
+        "Raise the journal's capacity, which all partitions share, or its time-to-live-seconds. " +
+        "Then stop and start the cluster, because a journal keeps its settings through a rolling update."
+      );
+  }
+}
+
+/** Returns the reasons of the losses that a condition's message reports, and its previous message did not. */
+export function newlyReportedLosses(before = "", now = ""): LossReason[] {
+  return recordLossReasons.filter((reason) => now.split(markers[reason]).length > before.split(markers[reason]).length);
+}

@@ -1,0 +1,42 @@
+/** What the agent and the Kafka client say about single records. */
+
+import { truncateText } from "../lib/truncate-text-and-format-time.ts";
+
+interface Section {
+  /** What the lines belong to, such as the ID of a seek. */
+  readonly occasion: string;
+  /** When a line was last added, by the member's clock. */
+  readonly at: number;
+  readonly lines: readonly string[];
+}
+
+export interface KafkaReport {
+  /** The ranges of offsets that Kafka no longer had when the job came to them. */
+  readonly lostInput?: Section | undefined;
+  /** Each line begins with the number of records in a transaction that Kafka has aborted. */
+  readonly lostOutput?: Section | undefined;
+  /** What the last seek did to each partition. */
+  readonly seek?: Section | undefined;
+  /** The ranges of offsets that the last failed execution had read after its last snapshot. */
+  readonly readSinceSnapshot?: Section | undefined;
+}
+
+/** Lists the newest lines, so that the text changes with each further one. */
+export function summarizeLines(lines: readonly string[], count: number): string {
+  const newest = lines.slice(-count).map((line) => truncateText(line, 400));
+  return [...newest, ...(lines.length > count ? [`and ${lines.length - count} more`] : [])].join("; ");
+}
+
+export interface KafkaRecordName {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+}
+
+/** The client names a record that it cannot deserialize in this way, and the agent's `BadRecords` class does the same. */
+const recordName = /for partition ([\w.-]{1,249})-(\d{1,9}) at offset (\d{1,15})/;
+
+export function findRecordName(error: string): KafkaRecordName | undefined {
+  const [, topic, partition, offset] = recordName.exec(error) ?? [];
+  return topic === undefined ? undefined : { topic, partition: Number(partition), offset: Number(offset) };
+}

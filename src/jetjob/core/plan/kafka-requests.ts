@@ -1,0 +1,92 @@
+/**
+ * Carries out `spec.kafka`. The ledger's copy reaches the agent in the stamp, which is written before each start of the job.
+ * A seek is bound to the snapshot of the suspended job, so that it applies exactly once (docs/decisions/0133-kafka-seek.md).
+ */
+
+import type { Seek } from "../../../api/jetjob/kafka.ts";
+import { summarizeLines } from "../../../hazelcast/kafka-records.ts";
+import { contentHash } from "../../../lib/hash.ts";
+import { sameJson } from "../../../lib/same-json.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import type { JobContext } from "../model/job-context.ts";
+import type { EngineJob } from "../model/observation.ts";
+import { requestedRevision } from "../model/requested-revision.ts";
+import { snapshotsComplete } from "./checks/snapshots-complete.ts";
+import { type JobStep, normal, record, waitFor, warning } from "./step/step.ts";
+import { suspendJob } from "./stop-job.ts";
+import { withoutBackOff } from "./suspend-and-resume.ts";
+
+type Requested = Pick<JobContext, "jetJob" | "ledger">;
+
+/** An older manifest can come back through a revert, and must not move the job again. */
+const rememberedSeeks = 50;
+
+export function recordSkippedRecords({ jetJob, ledger }: Requested): JobStep | undefined {
+  const skip = jetJob.spec.kafka?.skip ?? [];
+  if (sameJson(skip, ledger.kafka?.skip ?? [])) return undefined;
+  const change = { kafka: { ...ledger.kafka, skip }, ...withoutBackOff(ledger) };
+  return record({ ledger }, change, "recording the Kafka records to skip");
+}
+
+/** Returns the seek in the spec, unless it has begun. */
+export function pendingSeek({ jetJob, ledger }: Requested): Seek | undefined {
+  const seek = jetJob.spec.kafka?.seek;
+  return seek && !ledger.seeks?.used.includes(contentHash(seek)) ? seek : undefined;
+}
+
+/** A new revision goes first, because it is often the correction with which the records are to be read again. */
+export function beginSeek(context: JobContext): JobStep | undefined {
+  const { jetJob, ledger, cluster, active, owned } = context;
+  const seek = pendingSeek(context);
+  if (!seek || !active || active !== owned || ledger.kafka?.moving || ledger.rollout) return undefined;
+  if (jetJob.spec.suspend || requestedRevision(jetJob, ledger).differs) return undefined;
+  const id = contentHash(seek);
+  const { token, time, ...target } = seek;
+  const used = [id, ...(ledger.seeks?.used ?? [])].slice(0, rememberedSeeks);
+  const refusal = whyNotPossible(context, active);
+  if (refusal) return finish(context, { used, token, result: "Failed", message: refusal });
+  if (active.status !== "SUSPENDED") {
+    const blocker = snapshotsComplete(context, active);
+    return blocker ? waitFor(blocker) : suspendJob(context, active, `suspending job ${active.id} to move its position`);
+  }
+  if (cluster.clusterResumedJobs.includes(active.id)) return undefined;
+  const start = { jobId: active.id, snapshotId: snapshotIdOf(active) };
+  const moving = { id, ...start, ...target, ...(time !== undefined && { timeMillis: Date.parse(time) }) };
+  const message = "the job moves when it is resumed, and keeps the new position with its next snapshot";
+  const seeks = { used, token, result: "InProgress", message } as const;
+  return record(context, { kafka: { ...ledger.kafka, moving }, seeks, ...withoutBackOff(ledger) }, message);
+}
+
+function whyNotPossible({ cluster }: JobContext, { details }: EngineJob): string | undefined {
+  if (!details?.takesSnapshots) return "the job has no processing guarantee, so it keeps no position";
+  return cluster.lacksKafkaPatch
+    ? "members lack the operator's current agent; restart the JetCluster, and then change the token"
+    : undefined;
+}
+
+/** Must precede every step that can replace the job, because the result is read from the job. */
+export function recordSeekResult(context: JobContext): JobStep | undefined {
+  const { jetJob, ledger, active } = context;
+  const { seeks, kafka: { moving } = {} } = ledger;
+  if (!moving || !seeks) return undefined;
+  const fail = (message: string) => finish(context, { ...seeks, result: "Failed", message });
+  if (active?.id !== moving.jobId) return fail("the job has ended before it was seen to keep its new position");
+  if (snapshotIdOf(active) === moving.snapshotId) {
+    const isWithdrawn = active.status === "SUSPENDED" && contentHash(jetJob.spec.kafka?.seek ?? {}) !== moving.id;
+    return isWithdrawn ? fail("it was withdrawn before it took effect") : undefined;
+  }
+  if (snapshotIdOf(active) < moving.snapshotId) return fail("a restore has set the job back before it took effect");
+  const report = active.details?.kafka?.seek;
+  if (report?.occasion !== moving.id)
+    return fail("no Kafka source has reported a move; check that the job reads this topic and partition");
+  return finish(context, { ...seeks, result: "Succeeded", message: `the job has ${summarizeLines(report.lines, 8)}` });
+}
+
+function finish(context: JobContext, seeks: NonNullable<JobLedger["seeks"]>): JobStep {
+  const change = { kafka: { ...context.ledger.kafka, moving: undefined }, seeks };
+  return seeks.result === "Failed"
+    ? record(context, change, `the seek has failed: ${seeks.message}`, warning("SeekFailed"))
+    : record(context, change, seeks.message, normal("PositionMoved"));
+}
+
+const snapshotIdOf = ({ details }: EngineJob) => details?.snapshot?.id ?? -1;

@@ -1,0 +1,138 @@
+/** Takes jobs with default settings through deleted records, bad records and seeks, on two members with a real broker. */
+
+import { afterAll, afterEach, describe, expect, test } from "vitest";
+import { findRecordName } from "../../../src/hazelcast/kafka-records.ts";
+import { deployer, engineJobs, knownValue, signal } from "../launcher/deployments.ts";
+import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
+
+const polling = { timeout: 90_000, interval: 300 };
+const { rig, stop } = await startKafkaRig({ size: 2, javaOptions: frugalJavaOptions });
+
+afterAll(stop);
+afterEach(() => rig.command("kafka cancel"));
+
+/** The job has the topic's name. It adds up the numbers in the topic. */
+class SummingJob {
+  readonly topic: string;
+  readonly id: string;
+
+  private constructor(topic: string, id: string) {
+    this.topic = topic;
+    this.id = id;
+  }
+
+  static async start(topic: string, kind: "sum" | "windows" = "sum"): Promise<SummingJob> {
+    await rig.command(`kafka create ${topic} 1`);
+    const job = new SummingJob(topic, await rig.command(`kafka ${kind} ${topic}`));
+    await rig.lastSnapshot(job.id);
+    return job;
+  }
+
+  async write(...values: readonly (string | number)[]): Promise<void> {
+    const encoded = values.map((value) => Buffer.from(String(value)).toString("base64"));
+    await rig.command(`kafka append ${this.topic} 0 1 ${encoded}`);
+  }
+
+  results = () => rig.command(`show ${this.topic}`);
+  snapshotId = async () => (await rig.details(this.id)).record?.snapshot?.id ?? -1;
+  reaches = (sum: number) => expect.poll(this.results, polling).toBe(`{sum=${sum}}`);
+  report = async () => knownValue(await engineJobs.details(rig.target, [this.id], signal)).get(this.id)?.kafka;
+
+  async suspend(): Promise<void> {
+    knownValue(await engineJobs.suspend(rig.target, this.id, signal));
+    await rig.waitFor(this.id, "SUSPENDED");
+  }
+
+  async resume(kafka?: object): Promise<void> {
+    if (kafka) knownValue(await deployer.writeStamp(rig.target, this.topic, JSON.stringify({ kafka }), signal));
+    knownValue(await engineJobs.resume(rig.target, this.id, signal));
+    await expect.poll(async () => (await rig.find(this.id))?.status, polling).not.toBe("SUSPENDED");
+  }
+
+  async seek(target: object): Promise<void> {
+    const snapshotId = await this.snapshotId();
+    await this.resume({ moving: { id: `seek-${snapshotId}`, jobId: this.id, snapshotId, ...target } });
+    await expect.poll(this.snapshotId, polling).toBeGreaterThan(snapshotId);
+  }
+
+  async failure(): Promise<string> {
+    await rig.waitFor(this.id, "SUSPENDED");
+    return JSON.stringify((await rig.details(this.id)).record?.suspension);
+  }
+}
+
+describe("a job with default settings", { timeout: 300_000 }, () => {
+  test("continues at the oldest record after retention or a new topic, and reports both gaps", async () => {
+    const job = await SummingJob.start("deleted");
+    await job.suspend();
+    await job.write(1, 2, 4, 8);
+    await rig.command("kafka trim deleted 2");
+    await job.resume();
+    await job.reaches(12);
+    await job.suspend();
+    await rig.command("kafka recreate deleted");
+    await job.write(100, 100, 100, 100, 100, 100);
+    await job.resume();
+    await job.reaches(612);
+    expect((await job.report())?.lostInput?.lines).toEqual([
+      "offsets 0 to 1 in partition 0 of topic deleted",
+      "offsets from 4 in partition 0 of topic deleted, which was recreated (continued at 0)",
+    ]);
+  });
+
+  test("names a bad record or its range, and skips only that record", async () => {
+    const job = await SummingJob.start("bad");
+    await job.write(1, "deserializer", 2, "projection", 4, -1, 8);
+    const skip: object[] = [];
+    for (const offset of [1, 3]) {
+      const record = { topic: "bad", partition: 0, offset };
+      await expect.poll(async () => findRecordName(await job.failure()), polling).toEqual(record);
+      skip.push(record);
+      await job.resume({ skip });
+    }
+    await expect.poll(() => job.failure(), polling).toContain("negative");
+    const range = async () => (await job.report())?.readSinceSnapshot?.lines.join();
+    await expect.poll(range, polling).toMatch(/^offsets [0-5] to [56] in partition 0 of topic bad$/);
+    await job.resume({ skip: [...skip, { topic: "bad", partition: 0, offset: 5 }] });
+    await job.reaches(15);
+  });
+
+  test("moves once to an offset or a time, within the partition, and keeps its state", async () => {
+    const job = await SummingJob.start("moved");
+    await job.write(1, 2, 4);
+    await job.reaches(7);
+    await job.suspend();
+    await job.seek({ topic: "moved", partition: 0, offset: 1 });
+    await job.reaches(13);
+    expect((await job.report())?.seek?.lines).toEqual(["moved partition 0 of topic moved from offset 3 to offset 1"]);
+
+    await job.suspend();
+    await job.resume();
+    await job.write(100);
+    await job.reaches(113);
+
+    await job.suspend();
+    await job.write(1_000);
+    await job.seek({ topic: "moved", partition: 0, offset: 999 });
+    await job.write(200);
+    await job.reaches(313);
+
+    await job.suspend();
+    await job.seek({ timeMillis: 0 });
+    await job.reaches(313 + 1_307);
+    expect((await job.report())?.lostInput).toBeUndefined();
+  });
+
+  test("takes events again after a record from the future, once its watermark is reset", async () => {
+    const job = await SummingJob.start("future", "windows");
+    await job.write(1_000, Date.now() + 86_400_000);
+    await expect.poll(job.results, polling).toBe("{2000=1}");
+    await job.write(5_000, 5_001, 7_000);
+    await job.suspend();
+    expect(await job.results()).toBe("{2000=1}");
+    const logs = rig.cluster.members.flatMap((member) => member.log()).join();
+    expect(logs).toMatch(/for partition future-0 at offset 1 has the timestamp \d+, which is in the future/);
+    await job.seek({ topic: "future", partition: 0, offset: 2, resetWatermark: true });
+    await expect.poll(job.results, polling).toContain("6000=2");
+  });
+});

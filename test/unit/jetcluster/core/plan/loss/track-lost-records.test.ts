@@ -1,0 +1,59 @@
+import { expect, test } from "vitest";
+import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import type { Observation } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
+import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
+import { naming } from "../../../../../naming.ts";
+import { formedLedger, now, observe } from "../../observation-fixture.ts";
+
+const gap = "offsets 10 to 309 in partition 0 of topic pay";
+
+function seen(ledger: Ledger, extent: string | undefined, accept?: string): Observation {
+  const lostRecords = extent === undefined ? [] : [{ reason: "InputLost", extent } as const];
+  const observation = observe({ size: 3, ledger, jobs: [{ id: "r", name: "reader", lostRecords }] });
+  const { cluster } = observation;
+  const annotations = accept === undefined ? {} : { [annotation.accept]: accept };
+  return { ...observation, cluster: { ...cluster, metadata: { ...cluster.metadata, annotations } } };
+}
+
+function settled(ledger: Ledger, extent: string | undefined, accept?: string): Ledger {
+  const step = plan(seen(ledger, extent, accept));
+  const isWrite = step.kind === "effect" && step.effect.kind === "WriteLedger";
+  return isWrite && "ledger" in step.effect ? settled(step.effect.ledger as Ledger, extent, accept) : ledger;
+}
+
+function report(ledger: Ledger, extent?: string) {
+  const observation = seen(ledger, extent);
+  const { conditions, acceptances } = buildStatus(assess(observation, plan(observation)));
+  const { status, reason, message } = conditions?.find(({ type }) => type === "JobsHealthy") ?? {};
+  return { text: `${status} ${reason}: ${message}`, accept: acceptances?.[0]?.value };
+}
+
+const recorded = settled(formedLedger(3), gap);
+const { accept } = report(recorded);
+
+test("reports lost input also after the members have forgotten it", () => {
+  expect(report(settled(recorded, undefined)).text).toEqual(
+    naming(/^False InputLost: /, "reader (r)", gap, "acknowledge-loss"),
+  );
+});
+
+test("an acknowledgment ends the report, until the members report more", () => {
+  const acknowledged = settled(recorded, gap, accept);
+  expect(report(acknowledged, gap).text).toMatch(/^True /);
+  expect(report(settled(acknowledged, `${gap}; offsets 400 to 401`, accept)).text).toEqual(naming("400 to 401"));
+});
+
+test("an acknowledgment from before the loss does not count", () => {
+  expect(report(settled(formedLedger(3), gap, accept)).text).toMatch(/^False InputLost: /);
+});
+
+test("a loss that keeps growing is written at most once a minute", () => {
+  expect(settled(recorded, "more")).toEqual(recorded);
+  const open = recorded.lostRecords!.open.map((loss) => ({ ...loss, at: new Date(now - 60_000).toISOString() }));
+  expect(report(settled({ ...recorded, lostRecords: { open, acknowledged: [] } }, "later ones")).text).toContain(
+    "later ones",
+  );
+});

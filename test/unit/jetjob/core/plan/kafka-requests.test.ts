@@ -1,0 +1,86 @@
+import { describe, expect, test } from "vitest";
+import { formatJobStamp } from "../../../../../src/jetjob/core/ledger/job-stamp.ts";
+import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
+import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
+import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
+import { contentHash } from "../../../../../src/lib/hash.ts";
+import { naming } from "../../../../naming.ts";
+import { blockerOf, created, failed, jar, ledgerOf, nextStep, snapshot } from "../job-fixture.ts";
+import { runUntil, settle } from "../run-planner.ts";
+import { firstJobId, stable } from "../situations.ts";
+
+const seekOf = (observation: JobObservation) => buildJobStatus(observation, planJob(observation)).seek;
+const stampOf = (observation: JobObservation) => JSON.parse(formatJobStamp(ledgerOf(observation))).kafka;
+
+describe("a record on which the job fails", () => {
+  const failing = settle(stable, { job: failed("bad JSON for partition pay.v2-3 at offset 1207") });
+
+  test("is offered to be skipped", () => {
+    expect(blockerOf(failing).command).toBe(
+      "kubectl jet seek -n shop jetjob/fraud --topic=pay.v2 --partition=3 --skip=1207",
+    );
+  });
+
+  test("is skipped without a new revision, and without waiting for the back-off", () => {
+    const skip = [{ topic: "pay.v2", partition: 3, offset: 1207 }];
+    const resuming = runUntil("Resume Restarting", failing, { spec: { kafka: { skip } } });
+    expect([stampOf(resuming), ledgerOf(resuming).lastRevision]).toEqual([{ skip }, 1]);
+  });
+
+  test.each([
+    [0, true],
+    [-1, false],
+  ])("of a later stage has its range, if that was reported %i ms after the snapshot: %s", (millis, isNamed) => {
+    const at = snapshot(1).stats.endedAt + millis;
+    const readSinceSnapshot = { occasion: "e", at, lines: ["offsets 5 to 9 in partition 0 of topic pay"] };
+    const later = settle(stable, { job: failed("boom") }, { details: { kafka: { readSinceSnapshot } } });
+    expect(blockerOf(later).remedy.includes("offsets 5 to 9")).toBe(isNamed);
+  });
+});
+
+describe("a seek", () => {
+  const seek = { topic: "pay", time: "2026-01-01T00:00:00+01:00", token: "a" };
+  const spec = { kafka: { seek } };
+  const resumed = settle(stable, { spec });
+  const report = { seek: { occasion: contentHash(seek), at: 0, lines: ["moved partition 0 to offset 4"] } };
+  const moved = settle(resumed, { details: { snapshot: snapshot(3), kafka: report } });
+
+  test("is bound to the final snapshot of the suspended job", () => {
+    const target = { topic: "pay", timeMillis: Date.parse(seek.time) };
+    expect(stampOf(resumed)).toEqual({
+      moving: { id: contentHash(seek), jobId: firstJobId, snapshotId: 2, ...target },
+    });
+    expect(seekOf(resumed)?.result).toBe("InProgress");
+  });
+
+  test("ends with the next snapshot, and is not repeated", () => {
+    expect(seekOf(moved)).toEqual({ token: "a", result: "Succeeded", message: naming("to offset 4") });
+    expect([stampOf(moved), nextStep(moved)]).toEqual([{}, "done"]);
+  });
+
+  test("follows the revision that comes with it", () => {
+    const both = settle(stable, { spec: { ...spec, jar: jar(2) } });
+    expect(stampOf(both).moving.jobId).toBe(ledgerOf(both).job?.id);
+    expect(ledgerOf(both).job?.revision.number).toBe(2);
+  });
+
+  test("waits while the job is to stay suspended", () => {
+    expect(seekOf(settle(stable, { spec: { ...spec, suspend: true } }))?.result).toBe("Pending");
+  });
+
+  test.each([
+    ["no source reports a move", settle(resumed, { details: { snapshot: snapshot(3) } }), "topic and partition"],
+    ["a restore sets the job back", settle(resumed, { details: { snapshot: snapshot(1) } }), "restore"],
+    ["it is withdrawn", settle(resumed, { job: failed("boom"), spec: { kafka: undefined } }), "withdrawn"],
+    ["the job has no guarantee", settle(stable, { spec, details: { takesSnapshots: false } }), "guarantee"],
+    [
+      "members have an old agent",
+      settle(stable, { spec, cluster: { lacksKafkaPatch: true } }),
+      "restart the JetCluster",
+    ],
+    ["the JetJob is created with it", settle(created, { spec }), "change the token"],
+  ])("fails if %s", (_, observation, cause) => {
+    expect(seekOf(observation)).toEqual({ token: "a", result: "Failed", message: naming(cause) });
+    expect(stampOf(observation)?.moving).toBeUndefined();
+  });
+});
