@@ -199,7 +199,7 @@ export class OperatorProcess {
           // In the simulation, every map entry has the same backup count as the jobs.
           stateSize: { observe: () => ({ known: true, bytes: 0, users: false, lacking: [], notKept: [] }) },
           memory: (this.#parts.usage ?? new Usage()).memorySource({
-            version: 1,
+            version: 5,
             jobClassesPatched: true,
             resultsPatched: true,
             snapshotsPatched: this.#parts.hasSnapshotPatch,

@@ -25,12 +25,7 @@ export function parseSeekRequest(
 ): { readonly skip: SkippedRange } | { readonly seek: Seek } {
   const { topic, skip, offset, time, "reset-watermark": resetWatermark } = given;
   const partition = given.partition === undefined ? undefined : parseNumber("partition", given.partition);
-  const moves = [skip, offset, time].filter((each) => each !== undefined).length;
-  if (moves > 1 || (moves === 0 && !resetWatermark) || (skip !== undefined && resetWatermark))
-    throw new UsageError("give one of --skip, --offset and --time; --reset-watermark goes alone or with the last two");
-  if (partition !== undefined && topic === undefined) throw new UsageError("--partition needs --topic");
-  if ((skip ?? offset) !== undefined && partition === undefined)
-    throw new UsageError(`--${skip === undefined ? "offset" : "skip"} needs --topic and --partition`);
+  requireOneRequest(given);
   if (skip !== undefined) return { skip: { topic: topic ?? "", partition: partition ?? 0, ...parseRange(skip) } };
   if (time !== undefined && !z.iso.datetime({ offset: true }).safeParse(time).success)
     throw new UsageError(`invalid --time "${time}": use a time with its zone, such as 2026-03-01T08:00:00Z`);
@@ -42,6 +37,16 @@ export function parseSeekRequest(
     ...(resetWatermark && { resetWatermark }),
   };
   return { seek: { ...seek, token } };
+}
+
+function requireOneRequest(given: OptionValues<typeof seekOptions>): void {
+  const { topic, partition, skip, offset, time, "reset-watermark": resetWatermark } = given;
+  const moves = [skip, offset, time].filter((each) => each !== undefined).length;
+  if (moves > 1 || (moves === 0 && !resetWatermark) || (skip !== undefined && resetWatermark))
+    throw new UsageError("give one of --skip, --offset and --time; --reset-watermark goes alone or with the last two");
+  if (partition !== undefined && topic === undefined) throw new UsageError("--partition needs --topic");
+  if ((skip ?? offset) !== undefined && partition === undefined)
+    throw new UsageError(`--${skip === undefined ? "offset" : "skip"} needs --topic and --partition`);
 }
 
 function parseNumber(option: string, text: string): number {

@@ -50,7 +50,7 @@ export function planJob(observation: JobObservation): JobStep {
   const policy = recordDeletionPolicy({ jetJob, ledger }, jetJob.spec.deletionPolicy);
   if (policy) return policy;
   if (reading.kind === "absent") return act({ kind: "WriteLedger", ledger }, "creating the ledger");
-  const request = recordRestartRequest({ jetJob, ledger }) ?? recordSkippedRecords({ jetJob, ledger });
+  const request = recordRequests({ jetJob, ledger });
   if (request) return request;
   const name = observation.unownedConfigMap;
   if (name !== undefined) return act({ kind: "AdoptConfigMap", name }, `adopting the ConfigMap ${name}`);
@@ -65,6 +65,10 @@ export function planJob(observation: JobObservation): JobStep {
   return (
     (context && (suspendOnMajority(context) ?? reportWithoutCluster(context))) ?? (blocker ? waitFor(blocker) : done)
   );
+}
+
+function recordRequests(requested: Pick<JobContext, "jetJob" | "ledger">): JobStep | undefined {
+  return recordRestartRequest(requested) ?? recordSkippedRecords(requested);
 }
 
 /** The rules for an available cluster, in order. They first find out what exists, and then compare it with the spec. */
