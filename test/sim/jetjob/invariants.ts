@@ -115,6 +115,7 @@ const runningJobUntouched: JobInvariant = {
     world.base.counters.add("checked: runningJobUntouched");
     const later = requests.slice(first);
     if (later.some((request) => stopsProgram(request, program))) return undefined;
+    if (command.kind === "Suspend" && later.some(({ spec }) => spec.kafka?.seek)) return undefined;
     if (later.some((request) => stopsProgram({ ...request, state: committed }, program)))
       return world.base.excuse("verticesChanged");
     if (jobs.some(({ id, missedFirstSnapshot }) => id === command.jobId && missedFirstSnapshot))
