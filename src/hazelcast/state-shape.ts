@@ -15,6 +15,8 @@ const stageShapeSchema = z.object({
   stateLayout: layoutSchema.optional(),
   /** The built-in aggregates in the order of their parts of the state, with `other` for any other part. */
   aggregates: z.array(z.string()).optional(),
+  /** The names under which the state saves lambdas, method references and anonymous classes of the program. */
+  functions: z.array(z.string()).optional(),
   topics: z.array(z.string()).optional(),
 });
 
@@ -73,6 +75,20 @@ export function changedFields(before: StateShape, after: StateShape): string[] {
             `the field ${path} in the ${part} of ${JSON.stringify(stage)} ${describeEdit(from, to)}`,
         ),
     );
+  });
+}
+
+/** Describes the saved functions that their stage no longer has under the same name. Such a name stands for other code, or for none. */
+export function renamedFunctions(before: StateShape, after: StateShape): string[] {
+  return Object.entries(before).flatMap(([stage, { functions: old = [] }]) => {
+    const next = Object.hasOwn(after, stage) ? after[stage]?.functions : undefined;
+    const gone = next ? old.filter((name) => !next.includes(name)) : [];
+    const added = next?.filter((name) => !old.includes(name)).join(", ");
+    return gone.length > 0
+      ? [
+          `the state of ${JSON.stringify(stage)} holds the function ${gone.join(", ")}, but the stage now has ${added || "no such function"}`,
+        ]
+      : [];
   });
 }
 

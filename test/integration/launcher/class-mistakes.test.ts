@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { PreparationReport } from "../../../src/engine/deploy/staging-reports.ts";
-import { changedFields, type StateShape } from "../../../src/hazelcast/state-shape.ts";
+import { changedFields, renamedFunctions, type StateShape } from "../../../src/hazelcast/state-shape.ts";
 import { classRemedy } from "../../../src/jetjob/core/plan/step/class-remedies.ts";
 import { run } from "../../cluster/run.ts";
 import { blockerOf, failed } from "../../unit/jetjob/core/job-fixture.ts";
@@ -117,6 +117,19 @@ describe.each(enginesToTest())("on %s", (version) => {
     expect(await attempt(rig, await withField(declaration), "after", "before")).toBeUndefined();
     expect(await rig.command("show after")).toBe("[last=exact]");
   });
+
+  test("an added comparator makes a saved one wrong only from above, and only then is the upgrade held back", async () => {
+    const added = `numbers.rollingAggregate(topN(3, (Long a, Long b) -> Long.compare(b, a))).setName("smallest").writeTo(Sinks.noop());`;
+    expect(await attempt(rig, original, "top")).toBeUndefined();
+    const before = lastReport.shape!;
+    for (const [place, result] of Object.entries({ ABOVE: "wrong", BELOW: "exact" })) {
+      expect(
+        await attempt(rig, await build(source.replace(`// ${place}`, added)), "edited-top", "top"),
+      ).toBeUndefined();
+      expect(await rig.command("show edited-top")).toBe(`[last=${result}]`);
+      expect(renamedFunctions(before, lastReport.shape!)).toHaveLength(result === "wrong" ? 1 : 0);
+    }
+  }, 300_000);
 
   test("a merging sink is named, and fails on two members, unlike a total in the job's state", async () => {
     await using pair = await Deployments.start({ ...member, size: 2, agent: true, network: "127.0.2" });

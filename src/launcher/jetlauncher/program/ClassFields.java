@@ -147,6 +147,12 @@ public final class ClassFields {
         return !hasOwnFormat(type);
     }
 
+    /** Whether the engine prefers another format to Java serialization for this class. */
+    boolean hasOwnSerializer(Class<?> type) {
+        return isAny(type, DataSerializable.class, Portable.class)
+                || config.getSerializerConfigs().containsKey(type.getName());
+    }
+
     private boolean hasOwnFormat(Class<?> type) {
         if (type == null) return false;
         return config.getSerializerConfigs().containsKey(type.getName())

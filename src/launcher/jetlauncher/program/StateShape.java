@@ -71,11 +71,16 @@ public final class StateShape {
                 state.run();
                 addIfKnown(shape, "state", () -> Json.value(stateClass(state.get())));
                 addIfKnown(shape, "aggregates", () -> aggregates(field(stage, "aggrOp", "statefulMapFn")));
+                addIfKnown(
+                        shape,
+                        "functions",
+                        () -> Json.array(
+                                SavedFunctions.of(stage, state.get(), classes).toArray(new String[0])));
                 addIfKnown(shape, "keyLayout", () -> classes.layout(keyClass(stage)));
                 addIfKnown(
                         shape, "stateLayout", () -> classes.layout(state.get().getClass()));
                 if (stages.toString().length() + shape.toString().length() > MAX_CHARACTERS) {
-                    shape.remove("keyLayout").remove("stateLayout");
+                    shape.remove("keyLayout").remove("stateLayout").remove("functions");
                 }
             }
             if (isStateful || !shape.isEmpty()) stages.add(((Transform) stage).name(), shape);

@@ -1,5 +1,7 @@
 package mistakes;
 
+import static com.hazelcast.jet.aggregate.AggregateOperations.topN;
+
 import com.hazelcast.jet.Jet;
 import com.hazelcast.jet.Util;
 import com.hazelcast.jet.config.JobConfig;
@@ -7,6 +9,7 @@ import com.hazelcast.jet.config.ProcessingGuarantee;
 import com.hazelcast.jet.pipeline.*;
 import java.io.Serializable;
 import java.time.Instant;
+import java.util.List;
 
 /** Jobs that fail because of one of their classes. The test edits this text to follow the operator's advice. */
 public final class Mistakes {
@@ -31,6 +34,7 @@ public final class Mistakes {
     }
 
     private static StreamStage<?> results(String mistake, StreamStage<Long> numbers) {
+        StreamStage<List<Long>> largest;
         switch (mistake) {
             case "lookup":
                 Jet.bootstrappedInstance().getMap("rates").set(mistake, new Rate());
@@ -48,6 +52,12 @@ public final class Mistakes {
                 return numbers.mapStateful(Session::new, (session, number) -> number);
             case "item":
                 return numbers.map(number -> new Visit());
+            case "top":
+            case "edited-top":
+                // ABOVE
+                largest = numbers.rollingAggregate(topN(3, (Long a, Long b) -> Long.compare(a, b)));
+                // BELOW
+                return largest.setName("largest").map(top -> top.size() < 3 || top.get(0) - top.get(2) == 2 ? "exact" : "wrong");
             case "plain":
             case "edited":
                 return numbers.groupingKey(number -> new Shop(7))

@@ -44,6 +44,29 @@ describe("a JAR", () => {
   });
 
   test.each([
+    [
+      ["Job::lambda$1"],
+      ["Job::lambda$2"],
+      'of "top" holds the function Job::lambda$1, but the stage now has Job::lambda$2',
+    ],
+    [["Job::lambda$1"], [], "but the stage now has no such function"],
+    [["Job::lambda$1"], ["Job::lambda$1", "Job::lambda$2"], undefined],
+    [["Job::lambda$1"], undefined, undefined],
+    // 0.6.0 has recorded no functions.
+    [undefined, ["Job::lambda$2"], undefined],
+  ])("whose saved functions change from %j to %j is held back with %s", (before, after, refusal) => {
+    const saving = (functions?: string[]) => ({ preparation: { shape: { top: { aggregates: ["topN"], functions } } } });
+    const status = statusOf(deploy(deploy(created, {}, saving(before)), next, saving(after)));
+    const blocker = refusal && {
+      observed: expect.stringContaining(refusal),
+      remedy: expect.stringContaining("below it"),
+    };
+    expect(status).toMatchObject(
+      blocker ? { revision: 1, jobStatus: "RUNNING", blockedBy: [blocker] } : { revision: 2 },
+    );
+  });
+
+  test.each([
     ["stateLayout", { id: "text", count: "long" }, /count in the state of "count" changes from int to long/],
     ["keyLayout", { name: "text", count: "int" }, /id in the key .* is gone.*name in the key .* is new/],
     ["stateLayout", { count: "int", constructor: "long" }, undefined],

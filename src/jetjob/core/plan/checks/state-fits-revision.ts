@@ -4,7 +4,12 @@
  */
 
 import { changedDefinitions, changedTopics } from "../../../../hazelcast/compare-sql-inputs.ts";
-import { changedFields, incompatibleChanges, withoutSessionGaps } from "../../../../hazelcast/state-shape.ts";
+import {
+  changedFields,
+  incompatibleChanges,
+  renamedFunctions,
+  withoutSessionGaps,
+} from "../../../../hazelcast/state-shape.ts";
 import type { Revision } from "../../ledger/ledger.ts";
 import { type RolloutContext, returnsToStableRevision, snapshotToCheck } from "../../model/job-context.ts";
 import type { Preparation } from "../../model/observation.ts";
@@ -135,12 +140,19 @@ function shapeIsKept(context: RolloutContext, { shape = {} }: Preparation): JobB
   if (!hasState(context) || hasFailedEmpty || rollout.kind === "Resubmit") return undefined;
   const before = previousRevision(context)?.shape ?? {};
   const fields = changedFields(before, shape);
-  const changes = [...incompatibleChanges(before, shape), ...fields, ...compareSql(context, changedTopics)];
+  const functions = renamedFunctions(before, shape);
+  const changes = [
+    ...incompatibleChanges(before, shape),
+    ...fields,
+    ...functions,
+    ...compareSql(context, changedTopics),
+  ];
   if (changes.length === 0) return undefined;
   const refusal = {
     check: "StateWouldBeDropped",
     observed: `the state does not fit the new revision: ${changes.slice(0, 5).join("; ")}`,
-    needed: "the same windows, key types, state classes, aggregates and topics in each stage that keeps its name",
+    needed:
+      "the same windows, key types, state classes, aggregates, saved functions and topics in each stage that keeps its name",
   } as const;
   if (fields.length === changes.length && active) {
     const remedy =
@@ -151,7 +163,7 @@ function shapeIsKept(context: RolloutContext, { shape = {} }: Preparation): JobB
   }
   const changesOnlyGaps =
     context.jetJob.spec.jar &&
-    fields.length === 0 &&
+    fields.length + functions.length === 0 &&
     incompatibleChanges(withoutSessionGaps(before), withoutSessionGaps(shape)).length === 0;
   if (changesOnlyGaps && active) {
     const remedy =
@@ -159,10 +171,14 @@ function shapeIsKept(context: RolloutContext, { shape = {} }: Preparation): JobB
       "the new gap then applies only to new events";
     return { ...refusal, remedy, command: forceUpgradeCommand(context.jetJob, rollout.revision.number) };
   }
+  const undo =
+    functions.length === changes.length
+      ? "Java names a lambda by its class, method, variable and position, so leave that function where it was, and put new ones below it or into another class"
+      : "undo the change";
   return {
     ...refusal,
     remedy:
-      "undo the change; or, to drop only that state, rename the stage or mapping and allow the loss in spec.upgrade.dropStateOf; " +
+      `${undo}; or, to drop only that state, rename the stage or mapping and allow the loss in spec.upgrade.dropStateOf; ` +
       "to keep it anyway, suspend the job and start from a named snapshot; the command starts this revision without any state",
     command: startEmptyCommand(context),
   };
