@@ -71,11 +71,9 @@ public final class StateShape {
                 state.run();
                 addIfKnown(shape, "state", () -> Json.value(stateClass(state.get())));
                 addIfKnown(shape, "aggregates", () -> aggregates(field(stage, "aggrOp", "statefulMapFn")));
-                addIfKnown(
-                        shape,
-                        "functions",
-                        () -> Json.array(
-                                SavedFunctions.of(stage, state.get(), classes).toArray(new String[0])));
+                if (areAggregatesInspected()) {
+addIfKnown(shape, "functions", () -> Json.array(SavedFunctions.of(stage, state.get(), classes).toArray(new String[0])));
+}
                 addIfKnown(shape, "keyLayout", () -> classes.layout(keyClass(stage)));
                 addIfKnown(
                         shape, "stateLayout", () -> classes.layout(state.get().getClass()));
@@ -137,8 +135,12 @@ public final class StateShape {
         return (SerializedLambda) writeReplace.invoke(lambda);
     }
 
+    private static boolean areAggregatesInspected() {
+        return !"false".equals(System.getProperty("jetoperator.aggregates"));
+    }
+
     private static JsonValue aggregates(Object source) throws ReflectiveOperationException {
-        if ("false".equals(System.getProperty("jetoperator.aggregates"))) return Json.NULL;
+        if (!areAggregatesInspected()) return Json.NULL;
         List<String> names = BuiltInAggregates.of(source);
         boolean isUnknown = names.size() == 1 && names.contains(BuiltInAggregates.OTHER);
         return isUnknown ? Json.NULL : Json.array(names.toArray(new String[0]));

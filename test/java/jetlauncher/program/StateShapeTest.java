@@ -24,7 +24,7 @@ class StateShapeTest {
         System.setProperty("jetoperator.aggregates", "false");
         try {
             assertEquals(
-                    whole.remove("aggregates"), StateShape.of(pipeline, classes).get("count"));
+                    whole.remove("aggregates").remove("functions"), StateShape.of(pipeline, classes).get("count"));
         } finally {
             System.clearProperty("jetoperator.aggregates");
         }
