@@ -14,7 +14,7 @@ const fieldsByFlag: Readonly<Record<string, string>> = {
  */
 export function withFieldNames(message: string, specField: string): string {
   return message.replaceAll(/(?<![\w-])--[a-z][a-z-]*/g, (flag) => {
-    if (flag === "--name") return specField.replace(/\w+$/, "name");
+    if (flag === "--name") return "spec.restoreFrom.name";
     const field = fieldsByFlag[flag];
     return field === undefined ? flag : `${specField}.${field}`;
   });

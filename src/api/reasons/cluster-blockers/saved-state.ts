@@ -80,6 +80,17 @@ export const savedStateReasons = {
     meaning: "A stop or full restart would lose all state, because the mode is `Disabled`.",
     advice: "Set `spec.losslessRestart.mode` to `Archive`, revert the change, or accept `lose-data`.",
   },
+  PrefixHasCopies: {
+    resolution: "NeedsUser",
+    meaning: "The JetCluster is new and has no `restoreFrom`, but the prefix in `spec.backup.to` has copies. No member runs yet.",
+    advice:
+      "Accept `restore-archive` to continue from the newest copy, or `acknowledge-loss` to start empty. If their cluster still runs, use another prefix.",
+  },
+  PrefixUnchecked: {
+    resolution: "Transient",
+    meaning: "The JetCluster is new, and its prefix in `spec.backup.to` has not been listed yet. No member runs yet.",
+    advice: "Correct the bucket or its Secret. To start empty regardless, accept `acknowledge-loss`.",
+  },
   RestoreFailed: {
     resolution: "NeedsUser",
     meaning: "The archive or backup could not be restored. It is left intact.",

@@ -1,5 +1,6 @@
 /** Chooses the copy that `archive download` fetches. */
 
+import { formatShortSize } from "../../../lib/format-numbers.ts";
 import { newestComplete, selectGeneration } from "../../command/select-generation.ts";
 import { ArchiveError } from "../../format/errors.ts";
 import { describeCopy, describeIncomplete } from "../describe-copies.ts";
@@ -22,7 +23,25 @@ export function chooseDownload(place: string, copies: readonly BucketCopy[], nam
     throw new ArchiveError(place, `${describeSkip(chosen)}, and no good copy is left; choose one with --name`);
   if (chosen.isStop && chosen.content.kind === "interrupted")
     throw new ArchiveError(place, `${describeSkip(chosen)}; to start empty, delete the objects under the prefix`);
-  return { chosen, skips: copies.slice(0, copies.indexOf(chosen)).map(describeSkip) };
+  const newer = copies.slice(0, copies.indexOf(chosen));
+  requireNoRival(place, chosen, newer);
+  return { chosen, skips: newer.map(describeSkip) };
+}
+
+/** A recovered cluster that stops before its first backup leaves the same bucket as a drill. */
+function requireNoRival(place: string, chosen: BucketCopy, newer: readonly BucketCopy[]): void {
+  const rival = newer.find(
+    ({ content, marks }) => content.kind === "complete" && marks.includes("foreign") && !marks.includes("abandoned"),
+  );
+  if (!rival) return;
+  const problem =
+    `two copies qualify: ${describeWithSize(chosen)}, and the newer ${describeWithSize(rival)}, which ${whyPassedOver(rival)}; ` +
+    "give the newer one's ID in --name if that JetCluster was a recovery, and the other's if it was a test";
+  throw new ArchiveError(place, problem);
+}
+
+function describeWithSize(copy: BucketCopy): string {
+  return `${describeCopy(copy)} (${formatShortSize(copy.objects.reduce((sum, { bytes }) => sum + bytes, 0))})`;
 }
 
 /** Backups and archives are numbered separately, and a bare number means a backup. */

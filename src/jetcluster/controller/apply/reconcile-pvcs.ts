@@ -1,3 +1,4 @@
+import { recoverState } from "../../core/model/reconstruct-lost-ledger.ts";
 import { isDeepStrictEqual } from "node:util";
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import {
@@ -93,10 +94,10 @@ async function createArchivePvc(
   signal: AbortSignal,
 ): Promise<KubeObject | undefined> {
   const claim = archivePvc(context);
-  // Before a ledger exists, the PVC is needed only if the new cluster restores from a backup.
+  // Before a ledger exists, the PVC is needed only if the new cluster reads a bucket or another cluster.
   const isNeeded = ledger
     ? isNoArchiveExpected(ledger, context)
-    : !observation.statefulSet && context.cluster.spec.restoreFrom;
+    : !observation.statefulSet && (context.cluster.spec.restoreFrom ?? (context.cluster.spec.backup?.to && !recoverState(observation)));
   if (!claim || observation.archive?.claim || !isNeeded) return undefined;
   const { name = "", namespace = "" } = claim.metadata ?? {};
   const ref = { resource: resources.persistentVolumeClaims, namespace, name };

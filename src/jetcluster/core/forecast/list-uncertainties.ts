@@ -10,8 +10,7 @@ import type { ForecastStep } from "./describe-step.ts";
  */
 export function listUncertainties(present: Observation, steps: readonly ForecastStep[]): string[] {
   const members = new Set(steps.flatMap((step) => step.members));
-  const isCopied = !present.statefulSet && present.cluster.spec.restoreFrom !== undefined && steps.length > 0;
-  const source = isCopied ? ["whether the source in spec.restoreFrom can be read, and which maps and jobs it has"] : [];
+  const source = !present.statefulSet && steps.length > 0 ? describeUnreadSource(present.cluster.spec) : [];
   if (members.size === 0) return source;
   const existingPods = new Set(present.pods.map(({ name }) => name));
   const isStarted = steps.some(({ reason }) => podStartingReasons.includes(reason));
@@ -37,6 +36,11 @@ export function listUncertainties(present: Observation, steps: readonly Forecast
       : []),
     ...(unlisted ? [`what happens to jobs beyond the first ${statusLimit.jobs}: the status does not list them`] : []),
   ];
+}
+
+function describeUnreadSource({ restoreFrom, backup }: Observation["cluster"]["spec"]): string[] {
+  if (restoreFrom) return ["whether the source in spec.restoreFrom can be read, and which maps and jobs it has"];
+  return backup?.to ? ["whether spec.backup.to has copies of an earlier cluster, about which you are asked first"] : [];
 }
 
 const podStartingReasons: readonly ForecastStep["reason"][] = [

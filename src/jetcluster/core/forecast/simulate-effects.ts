@@ -216,6 +216,9 @@ function withArchiveJob(observation: Observation, work: ArchiveJobFacts | undefi
 function advanceArchiveJob(observation: Observation, work: ArchiveJobFacts): Observation {
   const ledger = observedLedger(observation);
   const [kind, nonce = ""] = (work.run ?? "").split("/");
+  // The forecast assumes that a new cluster's prefix is empty.
+  if (!ledger && kind === "search" && !work.deleting)
+    return withArchiveJob(observation, { ...work, phase: "Succeeded", endedAt: observation.now, noBackup: true });
   // The Job for `spec.restoreFrom` runs before the StatefulSet and its ledger exist.
   if (work.deleting || (!ledger && kind !== "fetch")) return withArchiveJob(observation, undefined);
   if (kind === "save" && ledger?.operation?.step !== "Saving")

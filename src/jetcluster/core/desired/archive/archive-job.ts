@@ -94,7 +94,7 @@ export interface ArchiveTask {
   /** For a search: which backups can stand in for the copy with the task's nonce. `before` is in ISO 8601. */
   readonly search?: { readonly clusterId: string | undefined; readonly before: string };
   /** For a search for a newer copy: see `NewerSearchTask` in src/archive/object-storage/arguments.ts. Times are in ISO 8601. */
-  readonly newer?: Readonly<Record<"noted" | "newerThan" | "after" | "clusterId", string | undefined>> & {
+  readonly newer?: Readonly<Partial<Record<"noted" | "newerThan" | "after" | "clusterId", string | undefined>>> & {
     readonly writers: readonly string[];
   };
   /** For an upload: see `CatchUpTask` in the same file. That of a restore prunes nothing, so that all other candidates stay. */
@@ -160,20 +160,20 @@ function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
     const args = taskArguments(context, { ...task, kind: "check", generation, nonce, digest });
     return downloadStep(context, task.requested) ?? { name: archiveContainerName, args };
   }
-  const { restoreFrom } = context.cluster.spec;
+  const { restoreFrom, backup: { to } = {} } = context.cluster.spec;
   if (task.kind === "fetch" && restoreFrom?.cluster) return migrateStep(context, task, restoreFrom.cluster);
-  const storage = storageOf(restoreFrom);
-  if (task.kind !== "fetch" || !restoreFrom || !storage)
+  const storage = storageOf(restoreFrom ?? to);
+  if (task.kind !== "fetch" || !storage)
     return { name: archiveContainerName, args: taskArguments(context, task) };
   const { namespace, name } = context.cluster.metadata;
-  const { name: backup = "latest" } = restoreFrom;
+  const { name: backup = "latest" } = restoreFrom ?? {};
   const args = [
     "download",
-    ...storageArguments(context, storage, "spec.restoreFrom"),
+    ...storageArguments(context, storage, restoreFrom ? "spec.restoreFrom" : "spec.backup.to"),
     `--directory=${backupDirectory}`,
     `--owner=${namespace}/${name}`,
     ...(backup === "latest" ? [] : [`--name=${backup.replace(/^backup-/, "")}`]),
-    ...(restoreFrom.ifNoBackup === "StartEmpty" ? ["--allow-empty"] : []),
+    ...(restoreFrom?.ifNoBackup === "StartEmpty" ? ["--allow-empty"] : []),
   ];
   return { name: archiveContainerName, args, storage };
 }

@@ -14,6 +14,7 @@ import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.t
 import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, type Step } from "../step/step.ts";
+import { askBeforeEmptyStart, continuesFromOwnBucket } from "./ask-before-empty-start.ts";
 import { bootstrapFromCluster } from "./bootstrap-from-cluster.ts";
 import { attemptNonce, isResultLost, runArchiveJob } from "./manage-archive-job.ts";
 
@@ -21,7 +22,7 @@ import { attemptNonce, isResultLost, runArchiveJob } from "./manage-archive-job.
  * Creates a new cluster from the backup of another one. The backup is first downloaded to the volume, and the cluster
  * is then treated as if it had been stopped with this archive.
  * @param other the archive that an earlier JetCluster of the same name left on the volume
- * @returns undefined if the spec requests no backup, or if it allows an empty start and the bucket has no backup
+ * @returns undefined if the cluster may start empty
  */
 export function bootstrapFromBackup(
   context: ClusterContext,
@@ -29,11 +30,11 @@ export function bootstrapFromBackup(
   start: ReopenOptions,
 ): Step | undefined {
   const { spec } = context.cluster;
-  if (!spec.restoreFrom) return undefined;
+  if (!spec.restoreFrom && !continuesFromOwnBucket(context)) return askBeforeEmptyStart(context);
   const blocker = archiveImageKnown(context) ?? (other && conflictingRestoreSources(context, other));
   if (blocker) return blocked(blocker);
-  if (spec.restoreFrom.cluster) return bootstrapFromCluster(context, spec.restoreFrom.cluster, start);
-  const storage = storageOf(spec.restoreFrom);
+  if (spec.restoreFrom?.cluster) return bootstrapFromCluster(context, spec.restoreFrom.cluster, start);
+  const storage = storageOf(spec.restoreFrom ?? spec.backup?.to);
   if (!storage || startsWithoutBackup(context)) return undefined;
   return runArchiveJob(context, downloadTask(context), {
     message: `downloading the backup from ${bucketUrl(storage)}`,
@@ -46,7 +47,7 @@ export function bootstrapFromBackup(
       remedy:
         "the operator retries every minute: fix the reported cause; or delete this JetCluster, " +
         "which holds no data yet, and create it with another restoreFrom; " +
-        "or remove spec.restoreFrom to start empty",
+        `or, to start empty, ${spec.restoreFrom ? "remove spec.restoreFrom" : "accept acknowledge-loss"}`,
     }),
   });
 }
@@ -109,7 +110,6 @@ function conflictingRestoreSources({ cluster, archive: volume }: ClusterContext,
       `decide which state is wanted. ${risk}. The bucket can instead be newer if the archive is a test copy's, or if another cluster has run since. ` +
       "To start from the volume, remove spec.restoreFrom, which cannot be added to this JetCluster again. " +
       "Then decide on any loss that the cluster reports, and make a backup. " +
-      "A later JetCluster needs spec.restoreFrom again, or it starts empty once the PVC is gone. " +
       `To discard the archive and start from the backup: kubectl delete pvc ${claim} -n ${namespace}`,
     command: `kubectl describe pvc -n ${namespace} ${claim}`,
   };

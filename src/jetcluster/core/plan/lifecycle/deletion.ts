@@ -106,7 +106,7 @@ function describeKeptPvc({ archive, cluster, ledger, namespaceTerminating }: Clu
   return (
     `, so the PVC ${claim.name} is kept despite whenDeleted: Delete. If this was a test copy, delete the PVC. ` +
     `To continue from it, create the JetCluster again without spec.restoreFrom, ${ledger?.loss ? "decide on the loss that it reports, " : ""}` +
-    "and make a backup. A later JetCluster needs spec.restoreFrom again, or it starts empty once the PVC is gone"
+    "and make a backup"
   );
 }
 

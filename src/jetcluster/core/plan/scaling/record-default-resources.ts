@@ -7,6 +7,7 @@ import {
   recordedDefaultResources,
 } from "../../model/memory/default-resources.ts";
 import { type RecoveredState, recoverState } from "../../model/reconstruct-lost-ledger.ts";
+import { continuesFromOwnBucket } from "../archive/ask-before-empty-start.ts";
 import { startsWithoutBackup } from "../archive/bootstrap-from-backup.ts";
 import type { Rule } from "../rule-combinators.ts";
 
@@ -29,7 +30,7 @@ function defaultsToRecord(context: ClusterContext): DefaultResources {
   if (statefulSet) return recordedDefaultResources(statefulSet) ?? {};
   const recovered = recoverState(context);
   if (!mayHaveState(context, recovered)) {
-    const isRestored = cluster.spec.restoreFrom !== undefined && !startsWithoutBackup(context);
+    const isRestored = (cluster.spec.restoreFrom !== undefined && !startsWithoutBackup(context)) || continuesFromOwnBucket(context);
     return isRestored ? {} : chooseDefaultResources(cluster.spec, limitedResources);
   }
   return recovered?.defaultResources ?? inferDefaultResources(cluster.status?.inEffect?.resources);

@@ -1,0 +1,76 @@
+/**
+ * A new JetCluster whose prefix has copies is either a recovery that lacks `spec.restoreFrom`, or a fresh start. Only the user
+ * knows, and an empty cluster's first backup would become the one that a recovery returns (docs/decisions/0140).
+ */
+
+import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
+import { contentHash } from "../../../../lib/hash.ts";
+import { bucketUrl } from "../../desired/archive/storage-arguments-and-mounts.ts";
+import type { ClusterContext } from "../../model/cluster-context.ts";
+import { recoverState } from "../../model/reconstruct-lost-ledger.ts";
+import { acceptCommand, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
+import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
+import { type Blocker, blocked, type Step, waitOrBlocked } from "../step/step.ts";
+import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
+import { runArchiveJob } from "./manage-archive-job.ts";
+
+function isNewBesideBucket(context: ClusterContext): boolean {
+  const { restoreFrom, backup } = context.cluster.spec;
+  const hasPods = context.pods.length + context.earlierPods.length > 0;
+  return !restoreFrom && backup?.to !== undefined && usesArchive(context) && !hasPods && !recoverState(context);
+}
+
+/** Whether the user has chosen the copy that a recovery from `spec.backup.to` returns. */
+export function continuesFromOwnBucket(context: ClusterContext): boolean {
+  return isNewBesideBucket(context) && userAccepted(context, "restore-archive");
+}
+
+/** @returns undefined if the cluster may start empty */
+export function askBeforeEmptyStart(context: ClusterContext): Step | undefined {
+  const { metadata, spec } = context.cluster;
+  const storage = storageOf(spec.backup?.to);
+  if (!storage || !isNewBesideBucket(context) || userAccepted(context, "acknowledge-loss")) return undefined;
+  const imageMissing = archiveImageKnown(context);
+  if (imageMissing) return blocked(imageMissing);
+  // No copy has this writer, so the search only names what it finds.
+  const newer = { writers: [metadata.uid] };
+  const task = { kind: "search", size: 0, nonce: contentHash([newer, storage]), newer } as const;
+  const { noBackup, skipped } = findArchiveJob(context, task) ?? {};
+  if (noBackup) return skipped === undefined ? undefined : blocked(prefixHasCopies(context, skipped));
+  const unchecked = (cause: string) => prefixUnchecked(context, bucketUrl(storage), cause);
+  const step = runArchiveJob(context, task, {
+    message: `looking for earlier copies in ${bucketUrl(storage)}`,
+    outcome: () => undefined,
+    progress: { ...unchecked("its listing has not ended yet"), remedy: "wait", command: undefined, accepts: [] },
+    failure: (work) => unchecked(work.problem ?? "the pod that lists it is gone"),
+  });
+  // A pod that cannot start has a command to inspect it.
+  if (step.kind !== "wait" || step.for.check !== "ArchiveNotReady" || step.for.command === undefined) return step;
+  return waitOrBlocked(unchecked(step.for.observed));
+}
+
+function prefixHasCopies(context: ClusterContext, copies: string): Blocker {
+  return {
+    check: "PrefixHasCopies",
+    observed: `this JetCluster is new and has no spec.restoreFrom, but spec.backup.to has copies: ${copies}`,
+    needed: "your decision whether the cluster continues from them",
+    remedy:
+      `to continue from the newest one: ${acceptCommand(context, "restore-archive")}; ` +
+      "if they belong to a cluster that still runs, give this one its own prefix; " +
+      `or, to start empty, after which a recovery returns this cluster's backups: ${acceptCommand(context, "acknowledge-loss")}`,
+    accepts: ["restore-archive", "acknowledge-loss"],
+  };
+}
+
+function prefixUnchecked(context: ClusterContext, url: string, cause: string): Blocker {
+  return {
+    check: "PrefixUnchecked",
+    observed: `it is not known whether ${url} has copies of an earlier cluster: ${cause}`,
+    needed: "a listing of the prefix, before the cluster starts empty",
+    remedy:
+      "fix the cause, which would also fail every backup; the operator retries every minute. " +
+      `To start empty regardless: ${acceptCommand(context, "acknowledge-loss")}`,
+    accepts: ["acknowledge-loss"],
+  };
+}
