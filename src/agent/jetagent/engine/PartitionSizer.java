@@ -32,7 +32,7 @@ import java.util.stream.LongStream;
  * items from stores and turn backups into owned data. Partition backups are measured too, so that a unit stays known
  * while its owner changes.
  */
-public final class PartitionSizer implements PartitionSpecificRunnable {
+public final class PartitionSizer {
     private static final int COLLECTION_SAMPLE = 50_000;
     /** The sample of a structure that has a part in every partition. */
     private static final int PARTITION_SAMPLE = 32;
@@ -104,7 +104,7 @@ public final class PartitionSizer implements PartitionSpecificRunnable {
         if (!isQueued && System.nanoTime() - dueNanos >= 0) {
             collections = byPartition.getOrDefault(id, Collections.emptyList());
             isQueued = true;
-            engine.getOperationService().execute(this);
+            engine.getOperationService().execute(new Measurement());
         }
     }
 
@@ -113,13 +113,20 @@ public final class PartitionSizer implements PartitionSpecificRunnable {
         return newest;
     }
 
-    @Override
-    public int getPartitionId() {
-        return id;
+    /** The engine takes one object that it sees on a thread in successive checks for one slow operation. */
+    private final class Measurement implements PartitionSpecificRunnable {
+        @Override
+        public int getPartitionId() {
+            return id;
+        }
+
+        @Override
+        public void run() {
+            measureAndSchedule();
+        }
     }
 
-    @Override
-    public void run() {
+    private void measureAndSchedule() {
         long before = size.serializedBytes();
         try {
             newest = measure();

@@ -1,5 +1,6 @@
 package jetagent.results;
 
+import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.jet.core.Inbox;
 import com.hazelcast.jet.core.Outbox;
 import com.hazelcast.jet.core.Processor;
@@ -11,6 +12,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
 
 /**
  * Keeps the updates of a merging or updating sink in order. The engine has a buffer for each partition, and sends it
@@ -19,6 +21,8 @@ import java.util.concurrent.atomic.AtomicReference;
 final class UpdateMapP extends ProcessorPatch {
     /** The engine takes no input while 1,024 updates are unsent, which would be all that a round trip can carry. */
     private static final int EXTRA_UPDATES = 16_384;
+    /** Large items get no such allowance, so that they take no more memory than without the patch. */
+    private static final long EXTRA_BYTES = 4 << 20;
 
     private final AtomicReference<?> firstError;
     private final PrivateField<IMap<Object, Object>> map;
@@ -27,6 +31,9 @@ final class UpdateMapP extends ProcessorPatch {
     private final PrivateField<Integer> unsentCount;
     /** By partition. The engine replaces a buffer after sending it, so ours can take its place only afterwards. */
     private final Map<Integer, WaitingBuffer> nextBuffers = new HashMap<>();
+
+    /** In the buffers of this class. */
+    private long waitingBytes;
 
     private boolean isRepeatable = true;
     private boolean isClosing;
@@ -55,6 +62,8 @@ final class UpdateMapP extends ProcessorPatch {
         map.set(replaceMethod(target, "submitToKeys", arguments -> {
             CompletionStage<?> update =
                     target.submitToKeys((Set<Object>) arguments[0], (EntryProcessor<Object, Object, ?>) arguments[1]);
+            Map<?, ?> sent = buffers.get()[currentPartition.get()];
+            waitingBytes -= sent instanceof WaitingBuffer ? ((WaitingBuffer) sent).bytes : 0;
             nextBuffers.put(currentPartition.get(), new WaitingBuffer(update.toCompletableFuture()));
             return update;
         }));
@@ -64,7 +73,7 @@ final class UpdateMapP extends ProcessorPatch {
     public void process(int ordinal, Inbox inbox) {
         placeBuffers();
         // At zero, the engine would not look for buffers to send.
-        int hidden = Math.max(0, Math.min(unsentCount.get() - 1, EXTRA_UPDATES));
+        int hidden = waitingBytes > EXTRA_BYTES ? 0 : Math.max(0, Math.min(unsentCount.get() - 1, EXTRA_UPDATES));
         unsentCount.set(unsentCount.get() - hidden);
         try {
             super.process(ordinal, inbox);
@@ -111,9 +120,19 @@ final class UpdateMapP extends ProcessorPatch {
     private final class WaitingBuffer extends HashMap<Object, Object> {
         private static final long serialVersionUID = 1;
         private transient CompletableFuture<?> previous;
+        private transient long bytes;
 
         WaitingBuffer(CompletableFuture<?> previous) {
             this.previous = previous;
+        }
+
+        /** The engine adds each update in this way, already serialized. */
+        @Override
+        public Object merge(Object key, Object item, BiFunction<? super Object, ? super Object, ?> join) {
+            int size = item instanceof Data ? ((Data) item).totalSize() : 0;
+            bytes += size;
+            waitingBytes += size;
+            return super.merge(key, item, join);
         }
 
         @Override

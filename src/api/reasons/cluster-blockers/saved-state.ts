@@ -82,7 +82,8 @@ export const savedStateReasons = {
   },
   PrefixHasCopies: {
     resolution: "NeedsUser",
-    meaning: "The JetCluster is new and has no `restoreFrom`, but the prefix in `spec.backup.to` has copies. No member runs yet.",
+    meaning:
+      "The JetCluster is new and has no `restoreFrom`, but the prefix in `spec.backup.to` has copies. No member runs yet.",
     advice:
       "Accept `restore-archive` to continue from the newest copy, or `acknowledge-loss` to start empty. If their cluster still runs, use another prefix.",
   },

@@ -1,4 +1,3 @@
-import { recoverState } from "../../core/model/reconstruct-lost-ledger.ts";
 import { isDeepStrictEqual } from "node:util";
 import type { V1PersistentVolumeClaim } from "@kubernetes/client-node";
 import {
@@ -23,6 +22,7 @@ import type { ClaimFacts } from "../../core/model/child-object-facts.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { ownedPvcs, shouldDeletePvcsWithCluster } from "../../core/model/pods/owned-pvcs.ts";
+import { recoverState } from "../../core/model/reconstruct-lost-ledger.ts";
 
 /**
  * Reconciles three things on each PVC of a cluster, and writes nothing in steady state:
@@ -97,7 +97,8 @@ async function createArchivePvc(
   // Before a ledger exists, the PVC is needed only if the new cluster reads a bucket or another cluster.
   const isNeeded = ledger
     ? isNoArchiveExpected(ledger, context)
-    : !observation.statefulSet && (context.cluster.spec.restoreFrom ?? (context.cluster.spec.backup?.to && !recoverState(observation)));
+    : !observation.statefulSet &&
+      (context.cluster.spec.restoreFrom ?? (context.cluster.spec.backup?.to && !recoverState(observation)));
   if (!claim || observation.archive?.claim || !isNeeded) return undefined;
   const { name = "", namespace = "" } = claim.metadata ?? {};
   const ref = { resource: resources.persistentVolumeClaims, namespace, name };

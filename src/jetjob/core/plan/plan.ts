@@ -27,6 +27,7 @@ import { jobLogsCommand } from "./step/kubectl-commands.ts";
 import { act, done, type JobBlocker, type JobStep, waitFor } from "./step/step.ts";
 import {
   awaitLateVerification,
+  recordFailureDuringChange,
   recordLateVerification,
   suspendOnMajority,
   suspendOrResume,
@@ -62,9 +63,11 @@ export function planJob(observation: JobObservation): JobStep {
   const blocker = clusterAvailable(observation);
   const context = jobContext(observation, ledger);
   if (!blocker && context) return planWithCluster(context);
-  return (
-    (context && (suspendOnMajority(context) ?? reportWithoutCluster(context))) ?? (blocker ? waitFor(blocker) : done)
-  );
+  return (context && planWithoutCluster(context)) ?? (blocker ? waitFor(blocker) : done);
+}
+
+function planWithoutCluster(context: JobContext): JobStep | undefined {
+  return suspendOnMajority(context) ?? recordFailureDuringChange(context) ?? reportWithoutCluster(context);
 }
 
 function recordRequests(requested: Pick<JobContext, "jetJob" | "ledger">): JobStep | undefined {

@@ -67,8 +67,8 @@ function resume(context: JobContext, job: EngineJob, owned: OwnedJob): JobStep {
   const { ledger } = context;
   const { failure } = owned;
   const recordedAt = job.details?.recordedAt ?? 0;
-  const isRecorded = failure !== undefined && (failure.resumedAt ?? recordedAt) === recordedAt;
-  if (job.error !== undefined && !isRecorded) return recordFailure(context, owned, job.error);
+  const newFailure = recordNewFailure(context, job, owned);
+  if (newFailure) return newFailure;
   const damage = snapshotUndamaged(context, job) ?? failedInLoss(context);
   const waiting = (damage && waitFor(damage)) ?? awaitBackOff(context, job, owned) ?? awaitSettledCluster(context, job);
   if (waiting) return waiting;
@@ -79,6 +79,20 @@ function resume(context: JobContext, job: EngineJob, owned: OwnedJob): JobStep {
   const restarts = (owned.restarts ?? 0) + 1;
   const next = nextLedger(ledger, { job: { ...owned, restarts, failure: { ...failure, resumedAt: recordedAt } } });
   return act({ ...effect, ledger: next }, `resuming job ${job.id} after its failure`, normal("Restarting"));
+}
+
+/** A rolling update can take an hour, and the user needs the error before the job may be resumed. */
+export function recordFailureDuringChange(context: JobContext): JobStep | undefined {
+  const { cluster, engine, active, owned, ledger } = context;
+  if (!cluster.isChanging || !engine.isMajority || ledger.rollout || !ledger.job) return undefined;
+  return active?.status === "SUSPENDED" && active === owned ? recordNewFailure(context, active, ledger.job) : undefined;
+}
+
+function recordNewFailure(context: JobContext, { error, details }: EngineJob, owned: OwnedJob): JobStep | undefined {
+  const { failure } = owned;
+  const recordedAt = details?.recordedAt ?? 0;
+  const isRecorded = failure !== undefined && (failure.resumedAt ?? recordedAt) === recordedAt;
+  return error === undefined || isRecorded ? undefined : recordFailure(context, owned, error);
 }
 
 function recordFailure(context: JobContext, job: OwnedJob, message: string): JobStep {

@@ -163,8 +163,7 @@ function buildStep(context: DesiredContext, task: ArchiveTask): ArchiveStep {
   const { restoreFrom, backup: { to } = {} } = context.cluster.spec;
   if (task.kind === "fetch" && restoreFrom?.cluster) return migrateStep(context, task, restoreFrom.cluster);
   const storage = storageOf(restoreFrom ?? to);
-  if (task.kind !== "fetch" || !storage)
-    return { name: archiveContainerName, args: taskArguments(context, task) };
+  if (task.kind !== "fetch" || !storage) return { name: archiveContainerName, args: taskArguments(context, task) };
   const { namespace, name } = context.cluster.metadata;
   const { name: backup = "latest" } = restoreFrom ?? {};
   const args = [

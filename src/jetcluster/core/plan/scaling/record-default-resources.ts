@@ -30,7 +30,8 @@ function defaultsToRecord(context: ClusterContext): DefaultResources {
   if (statefulSet) return recordedDefaultResources(statefulSet) ?? {};
   const recovered = recoverState(context);
   if (!mayHaveState(context, recovered)) {
-    const isRestored = (cluster.spec.restoreFrom !== undefined && !startsWithoutBackup(context)) || continuesFromOwnBucket(context);
+    const isRestored =
+      (cluster.spec.restoreFrom !== undefined && !startsWithoutBackup(context)) || continuesFromOwnBucket(context);
     return isRestored ? {} : chooseDefaultResources(cluster.spec, limitedResources);
   }
   return recovered?.defaultResources ?? inferDefaultResources(cluster.status?.inEffect?.resources);

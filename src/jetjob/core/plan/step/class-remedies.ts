@@ -63,13 +63,18 @@ function unserializableRemedy(error: string): string | undefined {
   );
 }
 
+/** Relocation does not rewrite the signatures with which Java finds a serialized lambda. */
+const connectorLibraryAdvice = "give a connector and its client, such as Kafka's, the scope provided";
+
 /** This can also happen in `main`, because the preparation pod has the members' class path. */
 export function libraryRemedy(error: string): string | undefined {
+  if (error.includes("Invalid lambda deserialization"))
+    return `if the JAR relocates classes that a lambda uses, undo that; ${connectorLibraryAdvice}`;
   if (!/\b(NoSuchMethod|NoSuchField|AbstractMethod|IncompatibleClassChange)Error\b/.test(error)) return undefined;
   return /Error: ('\S+ )?(com\.hazelcast|java)\./.test(error)
     ? "compile the JAR for the members' versions of Hazelcast and Java"
     : "if the image or spec.classPath of the JetCluster has another version of that library, it is used instead of the JAR's; " +
-        "relocate the library's packages in the JAR, for example with the Maven Shade Plugin";
+        `relocate the library's packages in the JAR, for example with the Maven Shade Plugin, but ${connectorLibraryAdvice}`;
 }
 
 /** The class of a lambda is usually the main class, which no upgrade could replace once it is on the class path. */

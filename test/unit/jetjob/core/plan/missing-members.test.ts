@@ -1,6 +1,8 @@
 import { expect, test } from "vitest";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
-import { canceling, submitting } from "../situations.ts";
+import { failed, ledgerOf, nextStep, unavailable } from "../job-fixture.ts";
+import { settle } from "../run-planner.ts";
+import { canceling, stable, submitting } from "../situations.ts";
 
 test.each([
   ["cancels", canceling],
@@ -12,4 +14,10 @@ test.each([
   expect(planWith("a", "b", "c")).toMatchObject({
     for: { check: "ClusterUnavailable", needed: "4 connected members" },
   });
+});
+
+test("the error of a job that fails during a rolling update is recorded at once", () => {
+  const cluster = { ...unavailable("Busy"), isChanging: true } as const;
+  const waiting = settle(stable, { cluster, engine: { isMajority: true }, job: failed("boom") });
+  expect([ledgerOf(waiting).lastError?.message, nextStep(waiting)]).toEqual(["boom", "wait ClusterBusy"]);
 });
