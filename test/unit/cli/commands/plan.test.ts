@@ -132,6 +132,12 @@ describe("plan", () => {
     expect(await planSteps({ replicas: 3 })).toMatchObject({ steps: ["ResumeJob", "RolledOut"] });
   });
 
+  test("refuses to scale while a job without a guarantee has state", async () => {
+    const { status } = storeRunningCluster();
+    Object.assign(status ?? {}, { jobs: [{ id: "0000-0001", status: "RUNNING", losesStateOnRestart: true }] });
+    expect(await planSteps({ replicas: 5 })).toMatchObject({ code: 3, steps: [] });
+  });
+
   test("has no steps if nothing changes", async () => {
     storeRunningCluster();
     expect(await planSteps({ replicas: 3 })).toEqual({ code: 0, ends: "Done", steps: [] });
