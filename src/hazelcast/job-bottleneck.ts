@@ -3,7 +3,7 @@
 import { downstreamVertices, type JobGraph } from "./job-graph.ts";
 import type { JobLoad, VertexLoad } from "./job-load.ts";
 import type { JobSample } from "./job-sample.ts";
-import { minBacklogRecords, totalLag } from "./kafka-lag.ts";
+import { minBacklogRecords, totalLag } from "./kafka/kafka-lag.ts";
 
 export interface Bottleneck {
   readonly stage: string;

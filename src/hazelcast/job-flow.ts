@@ -8,8 +8,8 @@ import { groupBy } from "../lib/group-by.ts";
 import { type FutureWatermark, nextFutureWatermark } from "./future-watermark.ts";
 import { downstreamVertices, type JobGraph } from "./job-graph.ts";
 import { countDropped, type JobSample, newestCollection } from "./job-sample.ts";
-import type { SourceLag } from "./kafka-lag.ts";
-import { kafkaLags } from "./kafka-lag.ts";
+import type { SourceLag } from "./kafka/kafka-lag.ts";
+import { kafkaLags } from "./kafka/kafka-lag.ts";
 
 interface StageCounts {
   readonly name: string;

@@ -10,8 +10,8 @@ import {
   type WatermarkLag,
   worstLag,
 } from "./job-sample.ts";
-import type { SourceLag } from "./kafka-lag.ts";
-import { kafkaLags } from "./kafka-lag.ts";
+import type { SourceLag } from "./kafka/kafka-lag.ts";
+import { kafkaLags } from "./kafka/kafka-lag.ts";
 
 /** A rate is in items per second. It is undefined until two collections of the same execution have been sampled. */
 type Rate = number | undefined;

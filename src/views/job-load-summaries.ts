@@ -1,7 +1,7 @@
 /** The load of a job as the status of its cluster reports it. The caller must escape the texts for its medium. */
 
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
-import { totalLag } from "../hazelcast/kafka-lag.ts";
+import { totalLag } from "../hazelcast/kafka/kafka-lag.ts";
 import { formatCount, formatDuration } from "../lib/format-numbers.ts";
 
 export function findJobLoad({ status }: JetCluster, jobId: string) {

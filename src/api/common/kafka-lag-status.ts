@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { maxKafkaSources } from "../../hazelcast/kafka-lag.ts";
+import { maxKafkaSources } from "../../hazelcast/kafka/kafka-lag.ts";
 import { atomic } from "./reusable-field-schemas.ts";
 import { amount, name } from "./shared-status-schemas.ts";
 

@@ -1,6 +1,6 @@
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
-import { describeKafkaLags } from "../../hazelcast/kafka-lag.ts";
+import { describeKafkaLags } from "../../hazelcast/kafka/kafka-lag.ts";
 import { describeFlowWarnings } from "../../jetjob/core/status/flow-status.ts";
 import { formatShortSize } from "../../lib/format-numbers.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";

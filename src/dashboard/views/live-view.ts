@@ -1,7 +1,7 @@
 import type { JobEdge, JobGraph } from "../../hazelcast/job-graph.ts";
 import type { JobLoad, VertexLoad } from "../../hazelcast/job-load.ts";
 import { countDropped, type JobSample } from "../../hazelcast/job-sample.ts";
-import { totalLag } from "../../hazelcast/kafka-lag.ts";
+import { totalLag } from "../../hazelcast/kafka/kafka-lag.ts";
 import type { LoadVerdict } from "../../jetcluster/core/model/load/assess-job-load.ts";
 import type { LiveView, LoadMeasurements, VertexView } from "../api-types.ts";
 import { type TimedLoad, toBacklog } from "./backlog.ts";

@@ -1,5 +1,5 @@
 import type { JobGraph } from "../../hazelcast/job-graph.ts";
-import type { KafkaReport } from "../../hazelcast/kafka-records.ts";
+import type { KafkaReport } from "../../hazelcast/kafka/kafka-records.ts";
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
 import { clusterStateFromOrdinal } from "../cluster-state-from-ordinal.ts";
 import { type Answer, excerpt, known, unknown } from "../known-or-unknown.ts";

@@ -1,7 +1,7 @@
 /** Reads what the Kafka sources and sinks of a job have found. The agent's `KafkaReport` class writes it. */
 
 import * as z from "zod";
-import type { KafkaReport } from "../../hazelcast/kafka-records.ts";
+import type { KafkaReport } from "../../hazelcast/kafka/kafka-records.ts";
 import { readReport } from "../deploy/staged-entries.ts";
 import type { ProtocolSession } from "../protocol/authenticated-session.ts";
 import type { JobId } from "./job-id.ts";

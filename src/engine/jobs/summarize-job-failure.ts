@@ -1,6 +1,6 @@
 /** Turns the stack trace of a failed job into one line that begins with the root cause. */
 
-import { findRecordName } from "../../hazelcast/kafka-records.ts";
+import { findRecordName } from "../../hazelcast/kafka/kafka-records.ts";
 import { sameJson } from "../../lib/same-json.ts";
 import { excerptInAnyScript } from "../known-or-unknown.ts";
 

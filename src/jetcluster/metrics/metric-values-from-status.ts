@@ -1,6 +1,6 @@
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { splitPhrase } from "../../api/reasons/split-phrase.ts";
-import type { SourceLag } from "../../hazelcast/kafka-lag.ts";
+import type { SourceLag } from "../../hazelcast/kafka/kafka-lag.ts";
 
 /** The data from which the metrics of one JetCluster are computed. The controller records it after each reconcile. */
 export interface ClusterFacts {

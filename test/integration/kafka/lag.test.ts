@@ -3,7 +3,7 @@
 import { beforeAll, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createJobLoadClient } from "../../../src/engine/metrics/job-load-client.ts";
-import { kafkaLags, totalLag } from "../../../src/hazelcast/kafka-lag.ts";
+import { kafkaLags, totalLag } from "../../../src/hazelcast/kafka/kafka-lag.ts";
 import { knownValue, signal } from "../launcher/deployments.ts";
 import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
 

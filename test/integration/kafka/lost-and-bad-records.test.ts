@@ -1,7 +1,7 @@
 /** Takes jobs with default settings through deleted records, bad records and seeks, on two members with a real broker. */
 
 import { afterAll, afterEach, describe, expect, test } from "vitest";
-import { findRecordName } from "../../../src/hazelcast/kafka-records.ts";
+import { findRecordName } from "../../../src/hazelcast/kafka/kafka-records.ts";
 import { deployer, engineJobs, knownValue, signal } from "../launcher/deployments.ts";
 import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
 
@@ -35,7 +35,7 @@ class SummingJob {
 
   results = () => rig.command(`show ${this.topic}`);
   snapshotId = async () => (await rig.details(this.id)).record?.snapshot?.id ?? -1;
-  reaches = (sum: number) => expect.poll(this.results, polling).toBe(`{sum=${sum}}`);
+  reaches = (sum: number) => expect.poll(this.results, polling).toBe(`[sum=${sum}]`);
   report = async () => knownValue(await engineJobs.details(rig.target, [this.id], signal)).get(this.id)?.kafka;
 
   async suspend(): Promise<void> {
@@ -126,10 +126,10 @@ describe("a job with default settings", { timeout: 300_000 }, () => {
   test("takes events again after a record from the future, once its watermark is reset", async () => {
     const job = await SummingJob.start("future", "windows");
     await job.write(1_000, Date.now() + 86_400_000);
-    await expect.poll(job.results, polling).toBe("{2000=1}");
+    await expect.poll(job.results, polling).toBe("[2000=1]");
     await job.write(5_000, 5_001, 7_000);
     await job.suspend();
-    expect(await job.results()).toBe("{2000=1}");
+    expect(await job.results()).toBe("[2000=1]");
     const logs = rig.cluster.members.flatMap((member) => member.log()).join();
     expect(logs).toMatch(/for partition future-0 at offset 1 has the timestamp \d+, which is in the future/);
     await job.seek({ topic: "future", partition: 0, offset: 2, resetWatermark: true });

@@ -66,7 +66,7 @@ test.each(["README.md", "docs/README.md"])("%s links to every page", (start) => 
 // The messages and CRDs of released versions name these pages and sections.
 test.each([
   ["backup-and-recovery.md", "credentials"],
-  ["connectors.md", "expired-transactions"],
+  ["kafka.md", "expired-transactions"],
   ["connectors.md", "prepared-transactions"],
   ["monitoring.md", "late-events"],
   ["upgrade.md", "another-minor-version-of-the-engine"],

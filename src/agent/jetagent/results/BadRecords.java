@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 
 /** Names the Kafka record on which a source fails, or which is dated in the future, and skips the records that the user has listed. */
 final class BadRecords {
-    /** This is how the client names a record that it cannot deserialize. src/hazelcast/kafka-records.ts reads the same text. */
+    /** This is how the client names a record that it cannot deserialize. src/hazelcast/kafka/kafka-records.ts reads the same text. */
     private static final Pattern NAME = Pattern.compile("for partition ([\\w.-]+)-(\\d+) at offset (\\d+)");
 
     private static final long FUTURE_MILLIS = TimeUnit.MINUTES.toMillis(10);

@@ -5,7 +5,7 @@ import type { EngineJobs, Job, JobDetails, JobList } from "../../../engine/jobs/
 import type { ExecutionRecord } from "../../../engine/jobs/job-config-and-record-codec.ts";
 import { unknown } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
-import { summarizeLines } from "../../../hazelcast/kafka-records.ts";
+import { summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
 import { snapshotsOverdueSince } from "../../../hazelcast/overdue-snapshots.ts";
 import type {
   JobFacts,

@@ -1,9 +1,13 @@
 import * as z from "zod";
 import { migrationStatus } from "../../../api/jetcluster/migration.ts";
 import { archiveSchema } from "./archive-record-schema.ts";
-import { jobRecordsSchema, type SuspendedJob, suspendedJobSchema } from "./job-record-schemas.ts";
+import {
+  jobRecordsSchema,
+  lostRecordsNoticeSchema,
+  type SuspendedJob,
+  suspendedJobSchema,
+} from "./job-record-schemas.ts";
 import type { LossRecord } from "./loss-record.ts";
-import { lostRecordsNoticeSchema } from "./lost-records-notice.ts";
 import { mapRestoreSchema } from "./map-restore-record.ts";
 import { finishedOperationSchema, type LedgerOperation, operationSchema } from "./operation.ts";
 import {

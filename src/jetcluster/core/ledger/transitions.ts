@@ -15,8 +15,15 @@ import { joiningOperation, usedAcceptance, withNextEpoch, withStepStartedAt } fr
  * Creates the first ledger of a cluster that bootstraps `size` members. `quorumBase` starts at that size, so that half
  * of the members cannot pass as the whole cluster.
  */
-export function openLedger(start: { uid: string; version: string; size: number; at: string }): Ledger {
+export function openLedger(start: {
+  uid: string;
+  version: string;
+  size: number;
+  at: string;
+  accepted?: string;
+}): Ledger {
   return {
+    ...usedAcceptance(start.accepted),
     epoch: 1,
     uid: start.uid,
     version: start.version,

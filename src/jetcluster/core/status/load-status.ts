@@ -4,7 +4,7 @@
  */
 
 import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
-import { hasLagDoubledOrHalved, silentSource } from "../../../hazelcast/kafka-lag.ts";
+import { hasLagDoubledOrHalved, silentSource } from "../../../hazelcast/kafka/kafka-lag.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";

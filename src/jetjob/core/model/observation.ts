@@ -3,7 +3,7 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { SnapshotDelay } from "../../../hazelcast/blocked-jobs.ts";
 import type { JobFlow } from "../../../hazelcast/job-flow.ts";
-import type { KafkaReport } from "../../../hazelcast/kafka-records.ts";
+import type { KafkaReport } from "../../../hazelcast/kafka/kafka-records.ts";
 import type { RestartRisk, StateShape } from "../../../hazelcast/state-shape.ts";
 import type { ClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../lib/millis.ts";

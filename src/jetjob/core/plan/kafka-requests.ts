@@ -4,7 +4,7 @@
  */
 
 import type { Seek } from "../../../api/jetjob/kafka.ts";
-import { summarizeLines } from "../../../hazelcast/kafka-records.ts";
+import { summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import { sameJson } from "../../../lib/same-json.ts";
 import type { JobLedger } from "../ledger/ledger.ts";

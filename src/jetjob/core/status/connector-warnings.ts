@@ -1,6 +1,6 @@
 /** Warns about what a step can cause in a job's sources and sinks, which the operator can neither see nor repair. */
 
-import { mappingsThatSkipRecords } from "../../../hazelcast/kafka-offset-reset.ts";
+import { mappingsThatSkipRecords } from "../../../hazelcast/kafka/kafka-offset-reset.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation, Preparation } from "../model/observation.ts";

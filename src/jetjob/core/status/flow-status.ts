@@ -6,7 +6,7 @@
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { FlowState } from "../../../api/jetjob/status.ts";
 import type { JobFlow } from "../../../hazelcast/job-flow.ts";
-import { hasLagDoubledOrHalved, silentSource, totalLag } from "../../../hazelcast/kafka-lag.ts";
+import { hasLagDoubledOrHalved, silentSource, totalLag } from "../../../hazelcast/kafka/kafka-lag.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
 import { type Blockage, type ProgressInputs, previousFlow } from "./job-progress.ts";

@@ -9,9 +9,9 @@ import { annotation } from "../../../../api/jetcluster/labels-annotations-and-na
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { archiveName, type RepairSource } from "../../ledger/archive-record-schema.ts";
+import type { OpenLoss } from "../../ledger/job-record-schemas.ts";
 import { awaitsEmptyMembers, isLossRecorded, type JobLock, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { hasGoodCopy, lastGoodCopy } from "../../ledger/loss-record.ts";
-import type { OpenLoss } from "../../ledger/lost-records-notice.ts";
 import { expectsAutomaticRestore } from "../archive/automatic-restore.ts";
 import { asRepairSource, copyForJobRepair, savedJobNames } from "../loss/job-repair-source.ts";
 import { observedLedger } from "../observed-ledger.ts";

@@ -1,6 +1,6 @@
 /** Decides from a window of samples whether a job keeps up with its input. */
 
-import { backlogThreshold, silentSource, totalLag } from "../../../../hazelcast/kafka-lag.ts";
+import { backlogThreshold, silentSource, totalLag } from "../../../../hazelcast/kafka/kafka-lag.ts";
 import { groupBy } from "../../../../lib/group-by.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import {

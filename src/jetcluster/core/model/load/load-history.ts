@@ -3,7 +3,7 @@
 import { defaultLoadWindowSeconds, statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import type { Bottleneck } from "../../../../hazelcast/job-bottleneck.ts";
-import type { SourceLag } from "../../../../hazelcast/kafka-lag.ts";
+import type { SourceLag } from "../../../../hazelcast/kafka/kafka-lag.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 
 export const loadSampleIntervalMillis: Millis = 15_000;

@@ -11,10 +11,10 @@ import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-ar
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { askBeforeEmptyStart, continuesFromOwnBucket } from "../ask-before-empty-start.ts";
 import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, blocked, type Step } from "../step/step.ts";
-import { askBeforeEmptyStart, continuesFromOwnBucket } from "./ask-before-empty-start.ts";
 import { bootstrapFromCluster } from "./bootstrap-from-cluster.ts";
 import { attemptNonce, isResultLost, runArchiveJob } from "./manage-archive-job.ts";
 

@@ -3,8 +3,8 @@
 import { contentHash } from "../../../../lib/hash.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
+import type { LostRecordsNotice, OpenLoss } from "../../ledger/job-record-schemas.ts";
 import { mayAcknowledgeRecords } from "../../ledger/ledger.ts";
-import type { LostRecordsNotice, OpenLoss } from "../../ledger/lost-records-notice.ts";
 import { usedAcceptance, withNextEpoch } from "../../ledger/transition-helpers.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { unfinishedJobs } from "../../model/jobs/job-status-queries.ts";

@@ -7,8 +7,8 @@ import {
   recordedDefaultResources,
 } from "../../model/memory/default-resources.ts";
 import { type RecoveredState, recoverState } from "../../model/reconstruct-lost-ledger.ts";
-import { continuesFromOwnBucket } from "../archive/ask-before-empty-start.ts";
 import { startsWithoutBackup } from "../archive/bootstrap-from-backup.ts";
+import { continuesFromOwnBucket } from "../ask-before-empty-start.ts";
 import type { Rule } from "../rule-combinators.ts";
 
 /** Adds the members' default resources to the ledger that a rule creates or rebuilds. */

@@ -12,14 +12,14 @@ type Finding = Omit<ConditionResult, "type">;
 
 const reason = "ArchiveVolumeUnavailable";
 /** A zone can be cordoned for a moment, and the advice includes the deletion of the volume. */
-const patienceMillis = 120_000;
+const graceMillis = 120_000;
 
 export function unreachableVolume(context: ClusterContext): Finding | undefined {
   const { claim, work, backups = [] } = context.archive ?? {};
   if (!claim?.bound) return undefined;
   const { namespace, name } = context.cluster.metadata;
   const refused = [work, ...backups]
-    .filter((job) => !job?.unstarted || context.now - job.unstarted.since > patienceMillis)
+    .filter((job) => !job?.unstarted || context.now - job.unstarted.since > graceMillis)
     .find((job) => job?.isUnschedulable && !job.deleting && isVolumeOutOfReach(job));
   if (refused) {
     const remedy =

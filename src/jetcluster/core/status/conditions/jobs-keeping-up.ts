@@ -1,4 +1,4 @@
-import { silentSource } from "../../../../hazelcast/kafka-lag.ts";
+import { silentSource } from "../../../../hazelcast/kafka/kafka-lag.ts";
 import { nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { jobsWithoutDryRuns } from "../../model/jobs/managed-jobs.ts";
 import type { LoadState } from "../../model/load/assess-job-load.ts";

@@ -1,4 +1,4 @@
-import { findRecordName, summarizeLines } from "../../../../hazelcast/kafka-records.ts";
+import { findRecordName, summarizeLines } from "../../../../hazelcast/kafka/kafka-records.ts";
 import type { JobContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
 

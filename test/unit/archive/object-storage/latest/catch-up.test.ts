@@ -55,6 +55,8 @@ async function newCluster(uid = "new") {
 }
 
 const recover = async (...flags: string[]) => (await (await newCluster()).download(...flags)).result;
+const question = async () => (await (await newCluster()).download()).error;
+const asksAbout = (...copies: string[]) => naming("two copies qualify", ...copies);
 const storedIds = async () =>
   (await run("inventory")).result.inventory.map(({ kind, number }: Record<string, string>) => `${kind}-${number}`);
 
@@ -196,7 +198,7 @@ describe("another JetCluster with the same prefix", () => {
     const catchUp = ({ nonce }: Generation, ...flags: string[]) =>
       run("catch-up", `--directory=${orders.volume}`, asOwner, "--uid=new", `--nonce=${nonce}`, ...flags);
     await catchUp(chosen, `--abandoned=${chosen.at}/${nextTime()}`);
-    expect((await recover()).nonce).not.toBe(chosen.nonce);
+    expect(await question()).toEqual(asksAbout(chosen.nonce));
     await catchUp(pending);
     expect((await recover()).nonce).toBe(pending.nonce);
   });
@@ -207,14 +209,14 @@ describe("another JetCluster with the same prefix", () => {
     const interim = await empty.backUpLocally();
     await markInterim(interim);
     expect((await empty.catchUp(interim)).result.otherWriter).toEqual(naming("original"));
-    expect((await recover()).nonce).toBe(nonce);
+    expect(await question()).toEqual(asksAbout(nonce, interim.nonce));
   });
 
   test.each(["backUp", "stop"] as const)("that began empty does not supersede the original's %s", async (action) => {
     const { nonce } = await orders[action]();
     const empty = await newCluster();
     for (const _ of [1, 2]) expect((await empty.stop("--keep=1")).result.otherWriter).toEqual(naming("original"));
-    expect(await recover()).toMatchObject({ nonce, skipped: naming("archive-2-") });
+    expect(await question()).toEqual(asksAbout(nonce, "archive-2-"));
   });
 
   test("that began empty does not supersede copies that are in cold storage", async () => {
@@ -223,7 +225,7 @@ describe("another JetCluster with the same prefix", () => {
       operation === "get" && key.includes(nonce) ? { status: 403, code: "InvalidObjectState" } : undefined;
     const { result } = await (await newCluster()).stop();
     store.fault = () => undefined;
-    expect([(await recover()).nonce, result.otherWriter]).toEqual([nonce, naming("another JetCluster", nonce)]);
+    expect([await question(), result.otherWriter]).toEqual([asksAbout(nonce), naming("another JetCluster", nonce)]);
   });
 
   test("is not suspected if the copies in cold storage are the cluster's own", async () => {
@@ -234,14 +236,15 @@ describe("another JetCluster with the same prefix", () => {
     expect((await recover()).nonce).toBe(nonce);
   });
 
-  test("that is a drill changes nothing for the original", async () => {
+  test("that is a drill makes a recovery ask until the original has uploaded again", async () => {
     const [older, newer] = [await orders.backUp(), await orders.backUp()];
     const drill = await newCluster();
     for (const name of [1, 2]) await drill.download(`--name=${name}`);
     await drill.restore(older);
     await drill.stop();
-    expect((await recover()).nonce).toBe(newer.nonce);
-    expect((await orders.backUp()).result).not.toHaveProperty("otherWriter");
+    expect(await question()).toEqual(asksAbout(newer.nonce));
+    const { nonce, result } = await orders.backUp();
+    expect([(await recover()).nonce, result.otherWriter]).toEqual([nonce, undefined]);
   });
 
   test("takes over if it continues from the original's stop", async () => {

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { kafkaLags } from "../../../../../../src/hazelcast/kafka-lag.ts";
+import { kafkaLags } from "../../../../../../src/hazelcast/kafka/kafka-lag.ts";
 import { demandAt } from "../../../../../../src/jetcluster/core/autoscaling/summarize-window.ts";
 import {
   assessJobLoad,

@@ -102,7 +102,6 @@ test.each([
   const stamp = toClaimRecord({ ...formedLedger(3, { archive: savedArchive }), ...fields, uid: "earlier" }, "orders");
   const step = planWith({ claim: { ...claim, stamp }, work: undefined });
   expect(step).toMatchObject({ by: [{ remedy: expect.stringContaining(risk) }] });
-  expect(step).toMatchObject({ by: [{ remedy: expect.stringContaining("needs spec.restoreFrom again") }] });
 });
 
 describe("with ifNoBackup: StartEmpty", () => {

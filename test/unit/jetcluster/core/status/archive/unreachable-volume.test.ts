@@ -15,12 +15,12 @@ function lostNode(nodeName: string): Case {
   return { pod: { 2: { ready: false, nodeLost: true, place } } };
 }
 
-function unschedulableBackup(why: string): Case {
+function unschedulableBackup(why: string, since = now - 180_000): Case {
   const pending = {
     phase: "Starting",
     result: undefined,
     isUnschedulable: true,
-    unstarted: { since: now, why },
+    unstarted: { since, why },
   } as const;
   return { archive: { ...archive, backups: [{ ...succeededBackups({}).backups![0]!, ...pending }] } };
 }
@@ -29,6 +29,7 @@ test.each([
   ["Unknown", "the volume's node is silent", lostNode("b")],
   ["True", "another node is silent", lostNode("c")],
   ["False", "no node reaches the volume", unschedulableBackup("1 untolerated taint, 2 volume node affinity conflict")],
+  ["True", "the volume's zone has just been cordoned", unschedulableBackup("2 volume node affinity conflict", now)],
   [
     "True",
     "the volume's zone is only full",

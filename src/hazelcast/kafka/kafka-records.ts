@@ -1,6 +1,6 @@
 /** What the agent and the Kafka client say about single records. */
 
-import { truncateText } from "../lib/truncate-text-and-format-time.ts";
+import { truncateText } from "../../lib/truncate-text-and-format-time.ts";
 
 interface Section {
   /** What the lines belong to, such as the ID of a seek. */

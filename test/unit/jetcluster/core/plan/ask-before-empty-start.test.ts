@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { annotation, finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
-import type { ArchiveJobFacts } from "../../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
-import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { naming } from "../../../../../naming.ts";
-import { archiveMode, claim } from "../../archive-fixture.ts";
-import { clusterUid, now, observe } from "../../observation-fixture.ts";
+import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { ArchiveJobFacts } from "../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
+import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
+import { naming } from "../../../../naming.ts";
+import { archiveMode, claim } from "../archive-fixture.ts";
+import { clusterUid, now, observe } from "../observation-fixture.ts";
 
 const spec = { ...archiveMode, backup: { to: { s3: { bucket: "backups" } } } };
 

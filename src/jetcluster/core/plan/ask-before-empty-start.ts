@@ -3,17 +3,17 @@
  * knows, and an empty cluster's first backup would become the one that a recovery returns (docs/decisions/0140).
  */
 
-import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
-import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
-import { contentHash } from "../../../../lib/hash.ts";
-import { bucketUrl } from "../../desired/archive/storage-arguments-and-mounts.ts";
-import { findArchiveJob } from "../../model/archive/find-archive-job.ts";
-import type { ClusterContext } from "../../model/cluster-context.ts";
-import { recoverState } from "../../model/reconstruct-lost-ledger.ts";
-import { acceptCommand, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
-import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
-import { type Blocker, blocked, type Step, waitOrBlocked } from "../step/step.ts";
-import { runArchiveJob } from "./manage-archive-job.ts";
+import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { storageOf } from "../../../api/jetcluster/spec/object-storage.ts";
+import { contentHash } from "../../../lib/hash.ts";
+import { bucketUrl } from "../desired/archive/storage-arguments-and-mounts.ts";
+import { findArchiveJob } from "../model/archive/find-archive-job.ts";
+import type { ClusterContext } from "../model/cluster-context.ts";
+import { recoverState } from "../model/reconstruct-lost-ledger.ts";
+import { acceptCommand, userAccepted } from "../model/spec/risk-acceptance-annotation.ts";
+import { runArchiveJob } from "./archive/manage-archive-job.ts";
+import { archiveImageKnown } from "./checks/archive/archive-volume-usable.ts";
+import { type Blocker, blocked, type Step, waitOrBlocked } from "./step/step.ts";
 
 function isNewBesideBucket(context: ClusterContext): boolean {
   const { restoreFrom, backup } = context.cluster.spec;

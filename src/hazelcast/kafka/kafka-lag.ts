@@ -1,10 +1,10 @@
 /** The lag of a job's Kafka sources, as the agent's `KafkaLagMetrics` class publishes it. */
 
-import { formatCount } from "../lib/format-numbers.ts";
-import { groupBy } from "../lib/group-by.ts";
-import { withoutSecrets } from "../lib/mask-secrets.ts";
-import { truncateText } from "../lib/truncate-text-and-format-time.ts";
-import type { ProcessorSample } from "./job-sample.ts";
+import { formatCount } from "../../lib/format-numbers.ts";
+import { groupBy } from "../../lib/group-by.ts";
+import { withoutSecrets } from "../../lib/mask-secrets.ts";
+import { truncateText } from "../../lib/truncate-text-and-format-time.ts";
+import type { ProcessorSample } from "../job-sample.ts";
 
 export interface SourceLag {
   /** The name of the stage, without any password in it. */

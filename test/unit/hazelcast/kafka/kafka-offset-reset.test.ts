@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { mappingsThatSkipRecords } from "../../../src/hazelcast/kafka-offset-reset.ts";
-import { codeBlocks, exampleManifests, read, userPages } from "../docs/pages.ts";
+import { mappingsThatSkipRecords } from "../../../../src/hazelcast/kafka/kafka-offset-reset.ts";
+import { codeBlocks, exampleManifests, read, userPages } from "../../docs/pages.ts";
 
 const statement = "SINK INTO hazelcast.public.results SELECT 'unused', amount FROM sales";
 const [earliest, latest] = ["earliest", "latest"].map((value) => `OPTIONS ('auto.offset.reset' = '${value}')`);

@@ -3,8 +3,8 @@
  * has never read from, so after each restart such a partition begins where `auto.offset.reset` says: by default, at its end.
  */
 
-import type { Definition } from "./sql-definitions.ts";
-import { kafkaSettings, parseDefinitions, tablesReadBy } from "./sql-definitions.ts";
+import type { Definition } from "../sql-definitions.ts";
+import { kafkaSettings, parseDefinitions, tablesReadBy } from "../sql-definitions.ts";
 
 /** Returns the names of these mappings. Only the given definitions are known, not the others in the cluster's catalog. */
 export function mappingsThatSkipRecords(statement: string, mappings: readonly string[]): string[] {
