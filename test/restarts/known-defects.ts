@@ -46,7 +46,7 @@ const fastCount = (sink: Job["sink"], length: number): Case => ({
   restarts: [],
 });
 
-export const kafkaJob = (consumer: ConsumerSettings, ...restarts: Restart[]): Case => ({
+const kafkaJob = (consumer: ConsumerSettings, ...restarts: Restart[]): Case => ({
   job: {
     ...plainJob,
     source: "kafka",
