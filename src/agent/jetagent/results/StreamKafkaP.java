@@ -38,7 +38,9 @@ final class StreamKafkaP extends ProcessorPatch {
     private KafkaRequests requests;
     private RestartableException unreadRequests;
     private Context context;
+    /** The real outbox, and not the one that the engine's processor gets. */
     private Outbox snapshot;
+
     private boolean hasEngineSaved;
 
     StreamKafkaP(Processor original, Context context) throws ReflectiveOperationException {
@@ -55,6 +57,7 @@ final class StreamKafkaP extends ProcessorPatch {
 
     @Override
     protected Outbox wrapOutbox(Outbox outbox) {
+        snapshot = outbox;
         return new WithoutEnginesPositions(outbox);
     }
 
@@ -64,7 +67,6 @@ final class StreamKafkaP extends ProcessorPatch {
             throw unreadRequests;
         }
         this.context = context;
-        snapshot = outbox;
         if (context.snapshottingEnabled() && Duty.KAFKA_POSITIONS.isEnabled()) {
             KafkaSeek seek = requests.seek == null ? null : new KafkaSeek(requests.seek, source, context);
             // If this job fails before its first snapshot, the next revision finds its start in the group.
