@@ -1,10 +1,14 @@
 /** Takes jobs with default settings through deleted records, bad records and seeks, on two members with a real broker. */
 
 import { afterAll, afterEach, describe, expect, test } from "vitest";
+import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
+import { createJobLoadClient } from "../../../src/engine/metrics/job-load-client.ts";
+import { type JobFlow, nextJobFlow } from "../../../src/hazelcast/job-flow.ts";
 import { findRecordName } from "../../../src/hazelcast/kafka/kafka-records.ts";
 import { deployer, engineJobs, knownValue, signal } from "../launcher/deployments.ts";
 import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
 
+const load = createJobLoadClient({ addresses: podOrLoopbackAddresses() });
 const polling = { timeout: 90_000, interval: 300 };
 const { rig, stop } = await startKafkaRig({ size: 2, javaOptions: frugalJavaOptions });
 
@@ -37,6 +41,16 @@ class SummingJob {
   snapshotId = async () => (await rig.details(this.id)).record?.snapshot?.id ?? -1;
   reaches = (sum: number) => expect.poll(this.results, polling).toBe(`[sum=${sum}]`);
   report = async () => knownValue(await engineJobs.details(rig.target, [this.id], signal)).get(this.id)?.kafka;
+
+  #flow: JobFlow | undefined;
+
+  /** Takes the next sample, as the operator does. */
+  async flow(): Promise<JobFlow | undefined> {
+    const sample = knownValue(await load.sample(rig.target, this.id, signal));
+    const graph = knownValue(await load.graph(rig.target, this.id, signal));
+    if (sample && graph) this.#flow = nextJobFlow(graph, this.#flow, sample);
+    return this.#flow;
+  }
 
   async suspend(): Promise<void> {
     knownValue(await engineJobs.suspend(rig.target, this.id, signal));
@@ -125,14 +139,17 @@ describe("a job with default settings", { timeout: 300_000 }, () => {
 
   test("takes events again after a record from the future, once its watermark is reset", async () => {
     const job = await SummingJob.start("future", "windows");
-    await job.write(1_000, Date.now() + 86_400_000);
-    await expect.poll(job.results, polling).toBe("[2000=1]");
-    await job.write(5_000, 5_001, 7_000);
+    const start = Math.floor(Date.now() / 1_000) * 1_000;
+    const firstWindow = `[${start + 1_000}=1]`;
+    await job.write(start, start + 86_400_000);
+    await expect.poll(job.results, polling).toBe(firstWindow);
+    await job.write(start + 5_000, start + 5_001, start + 7_000);
+    await expect.poll(async () => (await job.flow())?.futureWatermark?.dropped, polling).toBe(3);
     await job.suspend();
-    expect(await job.results()).toBe("[2000=1]");
+    expect(await job.results()).toBe(firstWindow);
     const logs = rig.cluster.members.flatMap((member) => member.log()).join();
     expect(logs).toMatch(/for partition future-0 at offset 1 has the timestamp \d+, which is in the future/);
     await job.seek({ topic: "future", partition: 0, offset: 2, resetWatermark: true });
-    await expect.poll(job.results, polling).toContain("6000=2");
+    await expect.poll(job.results, polling).toContain(`${start + 6_000}=2`);
   });
 });
