@@ -276,7 +276,7 @@ describe("a deletion", () => {
         expect(world.events).toContainEqual(
           expect.objectContaining({
             type: "Warning",
-            message: naming(`${claimName} is kept`, "needs spec.restoreFrom again"),
+            message: naming(`${claimName} is kept`, "without spec.restoreFrom"),
           }),
         );
         createAgain().act(world);
