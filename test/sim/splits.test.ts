@@ -101,6 +101,8 @@ describe("the notice of a split", () => {
 
   test("appears although the operator was down from before the split until after the merge", async () => {
     const world = await runningCluster();
+    // The CronJob learns of the recorded backup one reconcile later.
+    await world.timeline.advance(5_000);
     world.operators.at(-1)!.kill();
     await splitAndMerge(world);
     world.startOperator();
