@@ -37,7 +37,7 @@ export interface Uploaded extends ReadManifest {
 /**
  * Uploads a verified generation, with its manifest last. A generation that is already in the bucket is left unchanged.
  * @param owner the JetCluster that owns the archives. A prefix that belongs to another one is rejected.
- * @throws ArchiveError. A partial upload does not count as an archive, and the next attempt overwrites it.
+ * @throws ArchiveError. A partial upload does not count as an archive, and the next attempt completes it.
  */
 export async function upload(
   storage: Storage,
@@ -59,9 +59,16 @@ export async function upload(
   const removalProblem = await tryCleanup(() => removeAbandoned(folder, signal));
   const notAborted = abortProblem ?? removalProblem;
   const uploaded = { manifest, digest, ...(notAborted && { notAborted }) };
-  if (await isAlreadyUploaded(folder, generation, digest, signal)) return uploaded;
+  const [earlier] = await listStored(folder, signal, `${generationDirectory(generation)}/`);
+  if (earlier?.content.kind === "complete" && earlier.content.digest === digest) return uploaded;
   await writeMarks(storage, generation, { ...marks, ...defaultMark(generation) }, signal);
-  const files = archivedCollections(manifest).flatMap((each) => each.files);
+  // An object appears only as a whole, and a bucket may forbid writing it again.
+  const present = new Map(
+    (earlier?.content.kind === "interrupted" ? earlier.objects : []).map(({ key, bytes }) => [key, bytes]),
+  );
+  const files = archivedCollections(manifest)
+    .flatMap((each) => each.files)
+    .filter(({ path, storedBytes }) => present.get(objectKey(folder, generation, path)) !== storedBytes);
   const tasks = files.map((file) => (stop: AbortSignal) => {
     const key = objectKey(folder, generation, file.path);
     return uploadFile(storage.bucket, key, join(directory, file.path), file, stop);
@@ -172,11 +179,6 @@ export async function removeExpiredStops(
   const expired = expiredStops(await listStored(folder, signal), retention, Date.now(), uid);
   const { problem } = await removeOldestFirst(folder, expired, signal);
   if (problem) throw problem;
-}
-
-async function isAlreadyUploaded(storage: Storage, generation: FoundGeneration, digest: string, signal: AbortSignal) {
-  const [stored] = await listStored(storage, signal, `${generationDirectory(generation)}/`);
-  return stored?.content.kind === "complete" && stored.content.digest === digest;
 }
 
 /**

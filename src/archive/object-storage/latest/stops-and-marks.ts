@@ -86,7 +86,11 @@ export function defaultMark({ content }: FoundGeneration): MarkTexts {
 export async function writeMarks(storage: Storage, copy: GenerationName, texts: MarkTexts, signal: AbortSignal) {
   for (const mark of markNames) {
     const text = texts[mark];
-    if (text !== undefined) await storage.bucket.put(markKey(storage, copy, mark), `${text}\n`, signal);
+    if (text === undefined) continue;
+    const key = markKey(storage, copy, mark);
+    // An earlier attempt may have written the mark, and a bucket may forbid writing it again.
+    const [earlier] = await Array.fromAsync(storage.bucket.objects(key, signal));
+    if (earlier?.bytes !== Buffer.byteLength(text) + 1) await storage.bucket.put(key, `${text}\n`, signal);
   }
 }
 

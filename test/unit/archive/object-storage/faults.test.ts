@@ -119,3 +119,14 @@ test("resumes a stalled download at the last received byte", async () => {
   fake.fault = ({ key, headers }) => (key.endsWith(".entries") && !headers.range ? "silent in the answer" : undefined);
   expect(await downloadNewest({ ...storage, bucket: new S3Bucket("backups", client, undefined, 300) })).toBe(1);
 });
+
+test("an interrupted upload is completed in a bucket that forbids overwrites and deletions", async () => {
+  const incompleteMap = { target: "stock", source: { id: "backup-1", name: "stock" }, since: new Date().toISOString() };
+  const flags = [`--incomplete-map=${JSON.stringify(incompleteMap)}`];
+  const denied = { status: 403, code: "AccessDenied" };
+  fake.fault = ({ operation, key }) => (operation === "put" && key.endsWith("manifest.json") ? denied : undefined);
+  expect((await uploadNewest(flags)).code).toBe(1);
+  fake.fault = ({ operation, key }) =>
+    operation === "delete" || (operation === "put" && fake.objects.has(key)) ? denied : undefined;
+  expect([(await uploadNewest(flags)).code, await downloadNewest()]).toEqual([0, 2]);
+});
