@@ -61,6 +61,7 @@ export interface JobDetails {
   readonly record: Answer<ExecutionRecord | undefined>;
   /** The events that left a journal before the job read them. Absent if none were reported in the last hour. */
   readonly lostEvents?: number;
+  /** Absent if it could not be read. */
   readonly kafka?: KafkaReport;
 }
 
@@ -285,7 +286,7 @@ async function readJobDetails(session: ProtocolSession, id: bigint): Promise<Job
     config,
     record,
     ...(lost.known && lost.value !== undefined && { lostEvents: lost.value }),
-    ...(kafka.known && kafka.value && { kafka: kafka.value }),
+    ...(kafka.known && { kafka: kafka.value ?? {} }),
   };
 }
 

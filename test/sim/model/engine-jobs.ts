@@ -239,9 +239,9 @@ function readJobDetails(subcluster: Subcluster, job: Job | undefined): [string, 
     executed: true,
     timestamp: job.recordedAt,
   };
-  const seek = job.lastSeek && { kafka: { seek: { occasion: job.lastSeek, at: 0, lines: ["moved"] } } };
+  const kafka = job.lastSeek ? { seek: { occasion: job.lastSeek, at: 0, lines: ["moved"] } } : {};
   return [
-    [job.id, { config: { known: true, value: toJobConfig(job) }, record: { known: true, value: record }, ...seek }],
+    [job.id, { config: { known: true, value: toJobConfig(job) }, record: { known: true, value: record }, kafka }],
   ];
 }
 

@@ -14,7 +14,7 @@ final class KafkaSeek {
         this.request = request;
         this.source = source;
         this.context = context;
-        if (request.getBoolean("resetWatermark", false) && !movesPartitions() && context.globalProcessorIndex() == 0) {
+        if (request.getBoolean("resetWatermark", false) && context.globalProcessorIndex() == 0) {
             report("reset the watermark");
         }
     }

@@ -1,6 +1,8 @@
 package jetagent.results;
 
+import com.hazelcast.jet.core.Outbox;
 import com.hazelcast.jet.core.Processor;
+import com.hazelcast.jet.core.Watermark;
 import com.hazelcast.jet.datamodel.TimestampedItem;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -13,6 +15,7 @@ import java.util.Map;
  */
 final class TransformStatefulP extends ProcessorPatch {
     private final Map<Object, TimestampedItem<?>> states;
+    private boolean awaitsNewWatermark;
 
     private TransformStatefulP(Processor original) throws NoSuchFieldException {
         super(original);
@@ -22,6 +25,27 @@ final class TransformStatefulP extends ProcessorPatch {
     static Processor wrap(Processor original) throws NoSuchFieldException {
         boolean hasTimeout = new PrivateField<Long>(original, "ttl").get() != Long.MAX_VALUE;
         return hasTimeout ? new TransformStatefulP(original) : original;
+    }
+
+    @Override
+    protected void initWrapper(Outbox outbox, Context context) {
+        awaitsNewWatermark = KafkaRequests.resetsWatermarksOf(context);
+    }
+
+    /**
+     * After a reset of the watermark, the key of an event from the future would hold up the eviction of all later keys. A
+     * watermark that is itself ahead of the clock means that the job counts its time in another way.
+     */
+    @Override
+    public boolean tryProcessWatermark(Watermark watermark) {
+        if (awaitsNewWatermark) {
+            awaitsNewWatermark = false;
+            long now = System.currentTimeMillis();
+            if (watermark.timestamp() <= now) {
+                states.values().forEach(state -> state.setTimestamp(Math.min(state.timestamp(), now)));
+            }
+        }
+        return super.tryProcessWatermark(watermark);
     }
 
     @Override

@@ -253,8 +253,10 @@ export function awaitsAcknowledgment(ledger: Ledger): boolean {
   return isLossRecorded(ledger) || ledger.splits?.notice !== undefined || Boolean(isTakenByJobs);
 }
 
+/** Lost records come last, because a journal that keeps overflowing would take every acknowledgment. */
 export function mayAcknowledgeRecords(ledger: Ledger): boolean {
-  return (ledger.lostRecords?.open.length ?? 0) > 0 && !awaitsAcknowledgment(ledger);
+  const isTakenByMaps = ledger.mapRestores?.some(({ state }) => state === "Interrupted");
+  return (ledger.lostRecords?.open.length ?? 0) > 0 && !awaitsAcknowledgment(ledger) && !isTakenByMaps;
 }
 
 /** Whether this cluster, or an earlier one on its PVC, was restored. One that began empty must not supersede another's copies. */

@@ -208,7 +208,13 @@ export const ledgerSchema = z.object({
       skip: z.array(skippedRange).optional(),
       moving: seek
         .omit({ token: true, time: true })
-        .extend({ id: z.string(), jobId: z.string(), snapshotId: z.number(), timeMillis: z.number().optional() })
+        .extend({
+          id: z.string(),
+          clusterId: z.string(),
+          jobId: z.string(),
+          snapshotId: z.number(),
+          timeMillis: z.number().optional(),
+        })
         .optional(),
     })
     .optional(),

@@ -135,6 +135,7 @@ export interface JobDetails {
   readonly hasUnfinishedSnapshot?: boolean;
   /** Set if the job executes, but its snapshots are overdue. It has completed none since this time. */
   readonly snapshotsOverdueSince?: Millis | undefined;
+  /** Undefined if it could not be read. */
   readonly kafka?: KafkaReport | undefined;
 }
 

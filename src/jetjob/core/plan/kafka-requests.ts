@@ -50,7 +50,7 @@ export function beginSeek(context: JobContext): JobStep | undefined {
     return blocker ? waitFor(blocker) : suspendJob(context, active, `suspending job ${active.id} to move its position`);
   }
   if (cluster.clusterResumedJobs.includes(active.id)) return undefined;
-  const start = { jobId: active.id, snapshotId: snapshotIdOf(active) };
+  const start = { clusterId: context.engine.clusterId, jobId: active.id, snapshotId: snapshotIdOf(active) };
   const moving = { id, ...start, ...target, ...(time !== undefined && { timeMillis: Date.parse(time) }) };
   const message = "the job moves when it is resumed, and keeps the new position with its next snapshot";
   const seeks = { used, token, result: "InProgress", message } as const;
@@ -76,10 +76,16 @@ export function recordSeekResult(context: JobContext): JobStep | undefined {
     return isWithdrawn ? fail("it was withdrawn before it took effect") : undefined;
   }
   if (snapshotIdOf(active) < moving.snapshotId) return fail("a restore has set the job back before it took effect");
-  const report = active.details?.kafka?.seek;
-  if (report?.occasion !== moving.id)
-    return fail("no Kafka source has reported a move; check that the job reads this topic and partition");
-  return finish(context, { ...seeks, result: "Succeeded", message: `the job has ${summarizeLines(report.lines, 8)}` });
+  // The report may be unreadable for a moment.
+  if (!active.details?.kafka) return undefined;
+  const { seek: report } = active.details.kafka;
+  const succeed = (message: string) => finish(context, { ...seeks, result: "Succeeded", message });
+  if (report?.occasion === moving.id) return succeed(`the job has ${summarizeLines(report.lines, 8)}`);
+  return context.engine.clusterId === moving.clusterId
+    ? fail("no Kafka source has reported a move; check that the job reads this topic and partition")
+    : succeed(
+        "the job has continued with the request, but a stop of the cluster has discarded the report of its offsets",
+      );
 }
 
 function finish(context: JobContext, seeks: NonNullable<JobLedger["seeks"]>): JobStep {

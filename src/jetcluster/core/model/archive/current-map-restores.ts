@@ -1,7 +1,7 @@
 /** Combines the ledger's records of map restores with their Job, so that the status and retention never lag behind it. */
 
 import { repairRun } from "../../../../api/jetcluster/partial-restore-reports.ts";
-import { awaitsAcknowledgment, type Ledger, mayAcknowledgeRecords } from "../../ledger/ledger.ts";
+import { awaitsAcknowledgment, type Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import { affectsCopy, isMapIncomplete, isUnderWay, type MapRestore } from "../../ledger/map-restore-record.ts";
 import type { ClusterContext } from "../cluster-context.ts";
@@ -77,5 +77,5 @@ export function mapRestoreSources(context: ClusterContext): string[] {
 /** Whether `acknowledge-loss` applies to the interrupted restores. Anything else that takes it comes first. */
 export function mayAcknowledgeMaps(ledger: Ledger | undefined, records = ledger?.mapRestores): boolean {
   if (!ledger || !records?.some(({ state }) => state === "Interrupted")) return false;
-  return !awaitsAcknowledgment(ledger) && !mayAcknowledgeRecords(ledger);
+  return !awaitsAcknowledgment(ledger);
 }

@@ -11,6 +11,7 @@ import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-ar
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { desiredReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { acceptCommand } from "../../model/spec/risk-acceptance-annotation.ts";
 import { askBeforeEmptyStart, continuesFromOwnBucket } from "../ask-before-empty-start.ts";
 import { archiveImageKnown } from "../checks/archive/archive-volume-usable.ts";
 import { planEffect } from "../step/build-effect-step.ts";
@@ -46,8 +47,9 @@ export function bootstrapFromBackup(
       needed: "a complete backup on the cluster's volume",
       remedy:
         "the operator retries every minute: fix the reported cause; or delete this JetCluster, " +
-        "which holds no data yet, and create it with another restoreFrom; " +
-        `or, to start empty, ${spec.restoreFrom ? "remove spec.restoreFrom" : "accept acknowledge-loss"}`,
+        "which holds no data yet, and create it with the right restoreFrom; " +
+        `or, to start empty: ${spec.restoreFrom ? "remove spec.restoreFrom" : acceptCommand(context, "acknowledge-loss")}`,
+      accepts: spec.restoreFrom ? [] : ["acknowledge-loss"],
     }),
   });
 }

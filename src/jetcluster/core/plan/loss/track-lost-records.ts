@@ -43,7 +43,9 @@ function currentLosses(context: LedgerContext, { open, acknowledged }: LostRecor
     .filter((loss) => !acknowledged.some((seen) => isSameKind(seen, loss) && seen.hash === contentHash(loss.extent)));
   const refreshed = open.map((loss) => {
     const now = reported.find((each) => isSameKind(each, loss) && each.extent !== loss.extent);
-    return now && context.now - Date.parse(loss.at) >= refreshMillis ? now : loss;
+    // A journal's count begins again after a quiet hour.
+    const isLess = Number(now?.extent) < Number(loss.extent);
+    return now && !isLess && context.now - Date.parse(loss.at) >= refreshMillis ? now : loss;
   });
   const added = reported.filter((loss) => !open.some((each) => isSameKind(each, loss)));
   return [...refreshed, ...added].slice(0, maxOpenLosses);

@@ -47,7 +47,7 @@ describe("a seek", () => {
 
   test("is bound to the final snapshot of the suspended job", () => {
     const target = { topic: "pay", timeMillis: Date.parse(seek.time) };
-    expect(stampOf(resumed)).toEqual({
+    expect(stampOf(resumed)).toMatchObject({
       moving: { id: contentHash(seek), jobId: firstJobId, snapshotId: 2, ...target },
     });
     expect(seekOf(resumed)?.result).toBe("InProgress");
@@ -56,6 +56,13 @@ describe("a seek", () => {
   test("ends with the next snapshot, and is not repeated", () => {
     expect(seekOf(moved)).toEqual({ token: "a", result: "Succeeded", message: naming("to offset 4") });
     expect([stampOf(moved), nextStep(moved)]).toEqual([{}, "done"]);
+  });
+
+  test.each([
+    ["its report is unreadable", {}, undefined, "InProgress"],
+    ["a stop has discarded its report", { clusterId: "another" }, {}, "Succeeded"],
+  ])("is not taken for a failure if %s", (_, engine, kafka, result) => {
+    expect(seekOf(settle(resumed, { engine, details: { snapshot: snapshot(3), kafka } }))?.result).toBe(result);
   });
 
   test("follows the revision that comes with it", () => {
@@ -69,7 +76,11 @@ describe("a seek", () => {
   });
 
   test.each([
-    ["no source reports a move", settle(resumed, { details: { snapshot: snapshot(3) } }), "topic and partition"],
+    [
+      "no source reports a move",
+      settle(resumed, { details: { snapshot: snapshot(3), kafka: {} } }),
+      "topic and partition",
+    ],
     ["a restore sets the job back", settle(resumed, { details: { snapshot: snapshot(1) } }), "restore"],
     ["it is withdrawn", settle(resumed, { job: failed("boom"), spec: { kafka: undefined } }), "withdrawn"],
     ["the job has no guarantee", settle(stable, { spec, details: { takesSnapshots: false } }), "guarantee"],
