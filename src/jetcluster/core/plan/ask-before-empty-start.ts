@@ -58,7 +58,8 @@ function prefixHasCopies(context: ClusterContext, copies: string): Blocker {
     remedy:
       `to continue from the newest one: ${acceptCommand(context, "restore-archive")}; ` +
       "if they belong to a cluster that still runs, give this one its own prefix; " +
-      `or, if you have deleted them or want to start empty, after which a recovery returns this cluster's backups: ${acceptCommand(context, "acknowledge-loss")}`,
+      "or, if you have deleted them or want to start empty, after which a recovery returns this cluster's backups: " +
+      acceptCommand(context, "acknowledge-loss"),
     accepts: ["restore-archive", "acknowledge-loss"],
   };
 }

@@ -18,9 +18,11 @@ export function unreachableVolume(context: ClusterContext): Finding | undefined 
   const { claim, work, backups = [] } = context.archive ?? {};
   if (!claim?.bound) return undefined;
   const { namespace, name } = context.cluster.metadata;
-  const refused = [work, ...backups]
-    .filter((job) => !job?.unstarted || context.now - job.unstarted.since > graceMillis)
-    .find((job) => job?.isUnschedulable && !job.deleting && isVolumeOutOfReach(job));
+  const refused = [work, ...backups].find((job) => job?.isUnschedulable && !job.deleting && isVolumeOutOfReach(job));
+  if (refused?.unstarted && context.now - refused.unstarted.since <= graceMillis) {
+    const message = `No available node can mount the volume of ${claim.name} at the moment, so a pod waits for it`;
+    return { status: "Unknown", reason, message };
+  }
   if (refused) {
     const remedy =
       lostZoneAdvice(context, refused) ??

@@ -29,7 +29,7 @@ test.each([
   ["Unknown", "the volume's node is silent", lostNode("b")],
   ["True", "another node is silent", lostNode("c")],
   ["False", "no node reaches the volume", unschedulableBackup("1 untolerated taint, 2 volume node affinity conflict")],
-  ["True", "the volume's zone has just been cordoned", unschedulableBackup("2 volume node affinity conflict", now)],
+  ["Unknown", "the volume's zone has just been cordoned", unschedulableBackup("2 volume node affinity conflict", now)],
   [
     "True",
     "the volume's zone is only full",
