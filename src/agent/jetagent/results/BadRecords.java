@@ -26,7 +26,8 @@ final class BadRecords {
     /** Only a later timestamp needs a look at the clock. */
     private long plausibleUntil;
 
-    BadRecords(KafkaSource source, KafkaRequests requests, Processor.Context context) throws ReflectiveOperationException {
+    BadRecords(KafkaSource source, KafkaRequests requests, Processor.Context context)
+            throws ReflectiveOperationException {
         this.source = source;
         this.requests = requests;
         this.context = context;
@@ -43,7 +44,9 @@ final class BadRecords {
     private FunctionEx<Object, Object> inProjection(FunctionEx<Object, Object> project) {
         return next -> {
             record = next;
-            if (requests.skipsAnything() && isSkipped(source.topicOfRecord(next), source.partitionOfRecord(next), source.offsetOfRecord(next))) {
+            if (requests.skipsAnything()
+                    && isSkipped(
+                            source.topicOfRecord(next), source.partitionOfRecord(next), source.offsetOfRecord(next))) {
                 return null;
             }
             try {
@@ -75,7 +78,8 @@ final class BadRecords {
         plausibleUntil = System.currentTimeMillis() + FUTURE_MILLIS;
         if (timestamp > plausibleUntil) {
             plausibleUntil = Long.MAX_VALUE;
-            context.logger().warning("The record " + name() + " has the timestamp " + timestamp + ", which is in the future.");
+            context.logger()
+                    .warning("The record " + name() + " has the timestamp " + timestamp + ", which is in the future.");
         }
     }
 
@@ -88,7 +92,9 @@ final class BadRecords {
         int number = Integer.parseInt(named.group(2));
         long offset = Long.parseLong(named.group(3));
         for (Object partition : source.partitions()) {
-            if (source.topicOf(partition).equals(named.group(1)) && source.numberOf(partition) == number && isSkipped(named.group(1), number, offset)) {
+            if (source.topicOf(partition).equals(named.group(1))
+                    && source.numberOf(partition) == number
+                    && isSkipped(named.group(1), number, offset)) {
                 source.moveTo(partition, offset + 1);
                 return true;
             }
@@ -99,7 +105,9 @@ final class BadRecords {
     private boolean isSkipped(String topic, int partition, long offset) {
         boolean isListed = requests.skips(topic, partition, offset);
         if (isListed) {
-            context.logger().warning("Skipping offset " + offset + " in partition " + partition + " of topic " + topic + ", as spec.kafka.skip requests.");
+            context.logger()
+                    .warning("Skipping offset " + offset + " in partition " + partition + " of topic " + topic
+                            + ", as spec.kafka.skip requests.");
         }
         return isListed;
     }
@@ -112,6 +120,7 @@ final class BadRecords {
     }
 
     private String name() {
-        return "for partition " + source.topicOfRecord(record) + "-" + source.partitionOfRecord(record) + " at offset " + source.offsetOfRecord(record);
+        return "for partition " + source.topicOfRecord(record) + "-" + source.partitionOfRecord(record) + " at offset "
+                + source.offsetOfRecord(record);
     }
 }

@@ -55,7 +55,12 @@ final class KafkaPositions {
     private boolean hasWaited;
 
     /** Calls {@code onStart} with the positions at which partitions begin, or continue after a gap. */
-    KafkaPositions(KafkaSource source, Processor.Context context, KafkaGaps gaps, KafkaSeek seek, Consumer<Map<Object, Long>> onStart) {
+    KafkaPositions(
+            KafkaSource source,
+            Processor.Context context,
+            KafkaGaps gaps,
+            KafkaSeek seek,
+            Consumer<Map<Object, Long>> onStart) {
         this.source = source;
         this.context = context;
         this.gaps = gaps;
@@ -112,7 +117,8 @@ final class KafkaPositions {
 
     private void begin(Object partition) {
         boolean isRestored = restored.contains(partition) || source.nextOffset(partition) > 0;
-        Long start = isRestored ? Long.valueOf(source.nextOffset(partition)) : starts.use(map -> map.get(key(partition)));
+        Long start =
+                isRestored ? Long.valueOf(source.nextOffset(partition)) : starts.use(map -> map.get(key(partition)));
         if (seek != null && seek.moves(partition)) {
             start = seek.target(partition, start);
             if (gaps != null) {
@@ -180,7 +186,8 @@ final class KafkaPositions {
         // Otherwise the marker that ends a transaction would count as an unread record once retention has deleted it.
         source.positions(active, Duration.ZERO).forEach(source::setNextOffset);
         for (Object partition : positioned) {
-            long topicId = gaps == null ? KafkaTopicIds.UNKNOWN : gaps.topicIds().of(partition);
+            long topicId =
+                    gaps == null ? KafkaTopicIds.UNKNOWN : gaps.topicIds().of(partition);
             long[] value = {source.nextOffset(partition) - 1, source.watermarkOf(partition), topicId};
             saving.put(partition, source.nextOffset(partition));
             unsaved.add(Util.entry(BroadcastKey.broadcastKey(partition), value));

@@ -39,10 +39,16 @@ final class KafkaReport {
     private static JsonObject withLines(JsonObject earlier, String occasion, Collection<String> added) {
         boolean continues = earlier != null && occasion.equals(earlier.getString("occasion", ""));
         JsonArray lines = continues ? earlier.get("lines").asArray() : Json.array();
-        added.stream().map(Json::value).filter(line -> !lines.values().contains(line)).forEach(lines::add);
+        added.stream()
+                .map(Json::value)
+                .filter(line -> !lines.values().contains(line))
+                .forEach(lines::add);
         while (lines.size() > MAX_LINES) {
             lines.remove(0);
         }
-        return Json.object().add("occasion", occasion).add("at", System.currentTimeMillis()).add("lines", lines);
+        return Json.object()
+                .add("occasion", occasion)
+                .add("at", System.currentTimeMillis())
+                .add("lines", lines);
     }
 }

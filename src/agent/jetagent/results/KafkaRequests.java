@@ -28,7 +28,10 @@ final class KafkaRequests {
 
     private KafkaRequests(JsonObject requests, JsonObject seek) {
         this.seek = seek;
-        skipped = (requests.get("skip") == null ? Json.array() : requests.get("skip").asArray()).values();
+        skipped = (requests.get("skip") == null
+                        ? Json.array()
+                        : requests.get("skip").asArray())
+                .values();
     }
 
     /** Must be called before any processor of the execution restores its state. */
@@ -54,7 +57,8 @@ final class KafkaRequests {
         if (!Util.idToString(context.jobId()).equals(seek.getString("jobId", ""))) {
             return false;
         }
-        JobExecutionRecord record = JobNotes.<JobExecutionRecord>named(context, JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME)
+        JobExecutionRecord record = JobNotes.<JobExecutionRecord>named(
+                        context, JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME)
                 .use(map -> map.get(context.jobId()));
         return Math.max(-1, record.snapshotId()) == seek.getLong("snapshotId", -1);
     }

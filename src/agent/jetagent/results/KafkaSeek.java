@@ -26,7 +26,9 @@ final class KafkaSeek {
     boolean moves(Object partition) {
         String topic = source.topicOf(partition);
         int number = source.numberOf(partition);
-        return movesPartitions() && request.getString("topic", topic).equals(topic) && request.getInt("partition", number) == number;
+        return movesPartitions()
+                && request.getString("topic", topic).equals(topic)
+                && request.getInt("partition", number) == number;
     }
 
     /**
@@ -39,9 +41,11 @@ final class KafkaSeek {
         long end = source.endOffset(partition);
         long requested = request.get("offset") != null
                 ? request.getLong("offset", 0)
-                : source.firstOffsetSince(partition, request.getLong("timeMillis", 0)).orElse(end);
+                : source.firstOffsetSince(partition, request.getLong("timeMillis", 0))
+                        .orElse(end);
         long target = Math.max(source.oldestOffset(partition), Math.min(requested, end));
-        report("moved " + source.describe(partition) + (from == null ? "" : " from offset " + from) + " to offset " + target);
+        report("moved " + source.describe(partition) + (from == null ? "" : " from offset " + from) + " to offset "
+                + target);
         return target;
     }
 

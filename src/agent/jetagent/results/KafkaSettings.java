@@ -22,7 +22,8 @@ final class KafkaSettings {
     }
 
     /** A consumer does not keep its settings, but the connector's function that creates it does. */
-    private static List<Properties> settings(KafkaSource source, Processor.Context context) throws ReflectiveOperationException {
+    private static List<Properties> settings(KafkaSource source, Processor.Context context)
+            throws ReflectiveOperationException {
         Object createConsumer = field(source.processor, "kafkaConsumerFn", null);
         if (createConsumer == null) {
             return Collections.singletonList((Properties) field(source.processor, "properties"));

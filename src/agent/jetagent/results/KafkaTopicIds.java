@@ -65,7 +65,8 @@ final class KafkaTopicIds {
     Set<Object> recreated() {
         Set<Object> recreated = new HashSet<>();
         Object latest = call(fetch, metadata);
-        if (latest == checkedMetadata && checkedPartitions == source.partitions().size()) {
+        if (latest == checkedMetadata
+                && checkedPartitions == source.partitions().size()) {
             return recreated;
         }
         checkedMetadata = latest;

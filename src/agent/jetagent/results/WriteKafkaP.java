@@ -138,7 +138,8 @@ final class WriteKafkaP extends ProcessorPatch {
         if (intervalMillis <= timeout.millis() / 2) {
             throw new RestartableException(expired + ", because a snapshot was late.");
         }
-        // Each restart would end here again. A job whose commits mostly come before the brokers' check must keep running.
+        // Each restart would end here again. A job whose commits mostly come before the brokers' check must keep
+        // running.
         if (overdueMillis < BROKER_CHECK_MILLIS) {
             return;
         }

@@ -89,8 +89,10 @@ export async function writeMarks(storage: Storage, copy: GenerationName, texts: 
     if (text === undefined) continue;
     const key = markKey(storage, copy, mark);
     // An earlier attempt may have written the mark, and a bucket may forbid writing it again.
-    const [earlier] = await Array.fromAsync(storage.bucket.objects(key, signal));
-    if (earlier?.bytes !== Buffer.byteLength(text) + 1) await storage.bucket.put(key, `${text}\n`, signal);
+    let isWritten = false;
+    for await (const { bytes } of storage.bucket.objects(key, signal))
+      isWritten ||= bytes === Buffer.byteLength(text) + 1;
+    if (!isWritten) await storage.bucket.put(key, `${text}\n`, signal);
   }
 }
 

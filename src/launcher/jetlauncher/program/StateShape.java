@@ -72,8 +72,12 @@ public final class StateShape {
                 addIfKnown(shape, "state", () -> Json.value(stateClass(state.get())));
                 addIfKnown(shape, "aggregates", () -> aggregates(field(stage, "aggrOp", "statefulMapFn")));
                 if (areAggregatesInspected()) {
-addIfKnown(shape, "functions", () -> Json.array(SavedFunctions.of(stage, state.get(), classes).toArray(new String[0])));
-}
+                    addIfKnown(
+                            shape,
+                            "functions",
+                            () -> Json.array(SavedFunctions.of(stage, state.get(), classes)
+                                    .toArray(new String[0])));
+                }
                 addIfKnown(shape, "keyLayout", () -> classes.layout(keyClass(stage)));
                 addIfKnown(
                         shape, "stateLayout", () -> classes.layout(state.get().getClass()));

@@ -24,7 +24,8 @@ class StateShapeTest {
         System.setProperty("jetoperator.aggregates", "false");
         try {
             assertEquals(
-                    whole.remove("aggregates").remove("functions"), StateShape.of(pipeline, classes).get("count"));
+                    whole.remove("aggregates").remove("functions"),
+                    StateShape.of(pipeline, classes).get("count"));
         } finally {
             System.clearProperty("jetoperator.aggregates");
         }
