@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@SuppressWarnings("UnusedVariable")
 class SavedFunctionsTest {
     private static final ComparatorEx<Long> ORDER = (a, b) -> Long.compare(a % 7, b % 7);
 
