@@ -273,11 +273,9 @@ describe("members that suspect each other", () => {
   async function beforeMasterLeaves(kind: "Roll" | "Shrink"): Promise<World> {
     const world = await runningCluster({}, kind === "Roll" ? 3 : 5);
     const { engine } = world;
-    while (kind === "Shrink" && engine.largest!.members[0]!.address !== world.pods[3]!.status?.podIP) {
-      deletePods(
-        world,
-        world.pods.filter(({ status }) => status?.podIP === engine.largest!.members[0]!.address),
-      );
+    const master = () => world.pods.find(({ status }) => status?.podIP === engine.largest!.members[0]!.address)!;
+    while (kind === "Shrink" && master().metadata.name !== `${clusterName}-3`) {
+      deletePods(world, [master()]);
       await world.timeline.advance(120_000);
     }
     const before = engine.joined;
