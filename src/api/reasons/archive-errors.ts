@@ -55,6 +55,10 @@ export const archiveErrors = {
       "Remove the `map-store`, or list the map in `spec.losslessRestart.archive.maps.include`. " +
       "With jobs on hold, as in a [drill](backup-and-recovery.md#a-recovery-drill), also accept `lose-data`.",
   },
+  NewerCopyExists: {
+    meaning: "A start found a newer copy on the volume than the archive of the recorded stop, as after a restore of etcd.",
+    advice: "[Choose the copy](restoring.md#restoring-kubernetes-objects) to start from.",
+  },
   NoMembers: {
     meaning: "A backup started while no member was running, or a member of a migration's source cannot be read.",
     advice: "Start the cluster, or correct what the message names. The copy is then repeated.",

@@ -137,6 +137,8 @@ export interface RestoreTask extends Common {
   readonly unrestorable: "Fail" | "Skip";
   /** With `OnRequest`, the archive is verified at once, but the members are not contacted until the operator asks. */
   readonly begin?: "OnRequest";
+  /** The UID of a JetCluster that starts from the archive of its last stop. A newer copy of it refuses the restore. */
+  readonly newestOf?: string;
 }
 
 /** The arguments for copying a job's last snapshot within its cluster. No volume is involved. */
@@ -290,6 +292,7 @@ const jobCommands: CommandTable<Task> = {
         ...restoreFlags,
         size: integerFlag(1, 99).exactOptional(),
         begin: z.literal("OnRequest").exactOptional(),
+        "newest-of": z.string().min(1).exactOptional(),
       },
       toTask: (values) => ({ kind: "restore", ...withOwnerAndMembers(values) }),
     }),

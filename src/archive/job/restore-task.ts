@@ -2,6 +2,7 @@ import { beginRequestPath } from "../../api/jetcluster/archive-pod-requests.ts";
 import { ProgressMeter } from "../cluster/progress-meter.ts";
 import type { Manifest } from "../format/manifest.ts";
 import { type Restored, restoreCluster } from "../restore/restore.ts";
+import { requireNewestCopy } from "../volume/unrecorded-copy.ts";
 import { openGeneration } from "../volume/verified-generations.ts";
 import type { RestoreTask } from "./arguments.ts";
 import {
@@ -26,6 +27,7 @@ export async function runRestoreTask(
   const { directory, owner, nonce, digest, mostQuorum, jobs, mapStores, include, unrestorable } = task;
   const requested = { number: task.generation, nonce, digest };
   const startedAt = performance.now();
+  if (task.newestOf !== undefined) await requireNewestCopy(directory, { uid: task.newestOf, nonce });
   let meter: ProgressMeter | undefined;
   const generation = await openGeneration({ directory, owner }, requested, {
     signal,

@@ -1,4 +1,4 @@
-/** Finds out whether the pods of a stop or a backup could pull the operator's image in the cluster's namespace. */
+/** Finds out whether the pods of a stop or a backup would be admitted and could pull the operator's image in the cluster's namespace. */
 
 import type { V1CronJob, V1Deployment, V1Node, V1Pod, V1PodSpec } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
@@ -6,8 +6,9 @@ import { childNames } from "../../api/jetcluster/labels-annotations-and-names.ts
 import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
 import { archivePod } from "../../jetcluster/core/desired/archive/archive-pod.ts";
 import { pick } from "../../jetcluster/core/desired/pod/shared-scheduling-and-security.ts";
+import { remedyFor } from "../../jetcluster/core/messages/kubernetes-error-remedies.ts";
 import { belongsTo } from "../../jetcluster/core/model/pods/belongs-to-jetcluster.ts";
-import { ForbiddenError } from "../../kube/errors.ts";
+import { ForbiddenError, isWriteRejection } from "../../kube/errors.ts";
 import { resources } from "../../kube/resource-types.ts";
 import type { Session } from "../api-server-session.ts";
 import { ignoreNotFound } from "../backup/helper-kubernetes-job.ts";
@@ -37,6 +38,10 @@ export async function checkArchiveImage(
     for (const pod of pods) if (pod) await runProbePod(session, pullingPod(cluster, pod, policy), timeoutMillis);
     return { result: "Passed", message: `The pods of stops and backups can run ${image}.` };
   } catch (error) {
+    if (isWriteRejection(error) && !/cannot \w+ resource/.test(error.serverMessage)) {
+      const remedy = remedyFor(error.serverMessage) ?? "remove the cause";
+      return { result: "Failed", message: `The pods of stops and backups are refused: ${error.serverMessage}; ${remedy}` };
+    }
     if (!(error instanceof PullFailed)) throw error;
     const preloaded = imagePullPolicy !== "Always" && (await isPreloaded(session, image ?? "", stop));
     if (preloaded)

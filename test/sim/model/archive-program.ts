@@ -4,10 +4,11 @@ import type { BackupTask, RestoreTask, SaveTask, Task } from "../../../src/archi
 import { timeForJournals } from "../../../src/archive/job/journal-limits.ts";
 import type { RestoreOneTask } from "../../../src/archive/partial/arguments.ts";
 import { recordWaitMillis } from "../../../src/archive/partial/await-record.ts";
+import { findUnrecordedCopy } from "../../../src/archive/volume/unrecorded-copy.ts";
 import { quorumAfterRestore } from "../../../src/hazelcast/majority-arithmetic.ts";
 import { successResult } from "./archive-result.ts";
 import { type ArchiveVolume, type StoredGeneration, VolumeError } from "./archive-volume.ts";
-import type { Bucket, DownloadTask } from "./bucket.ts";
+import { type Bucket, copiedAt, type DownloadTask } from "./bucket.ts";
 import type { Engine } from "./engine.ts";
 import { asExportedSnapshots, haveSameMinorVersion } from "./engine-versions.ts";
 import { recordsChanged, scanJobRecords } from "./job-coordinator.ts";
@@ -383,6 +384,7 @@ export class ArchiveProgram {
     const owner = `${task.owner.namespace}/${task.owner.name}`;
     await this.#step("opens the volume");
     this.volume.check(owner);
+    this.#requireNewestCopy(task);
     const generation = this.#named(task);
     await this.#readBack(generation);
     if (task.kind === "check") return successResult(generation);
@@ -398,6 +400,15 @@ export class ArchiveProgram {
     if (!haveSameMinorVersion(generation.manifest?.version, this.#parts.version()))
       throw new ProgramAborted("EngineVersion: another line");
     return await this.#loadWithJobs(task, generation, subcluster);
+  }
+
+  #requireNewestCopy({ newestOf: uid, nonce }: RestoreTask): void {
+    const copies = [...this.volume.good, ...this.volume.backups.good].map((copy) => {
+      const { writer = "", clusterId = "" } = copy.manifest ?? {};
+      return { nonce: copy.nonce, writer, clusterId, at: copiedAt(copy) };
+    });
+    const newer = uid === undefined ? undefined : findUnrecordedCopy(copies, { uid, nonce });
+    if (newer) throw new ProgramAborted(`NewerCopyExists: the volume has ${newer.nonce}`);
   }
 
   async #loadAsSnapshots(generation: StoredGeneration) {

@@ -134,6 +134,8 @@ export const finishedOperationSchema = z.object({
   /** Why the operation was aborted. */
   message: z.string().optional(),
   refusal: z.string().optional(),
+  /** The generation of the JetCluster whose stop was refused. */
+  refusedGeneration: z.number().optional(),
   /** The Jet job that caused the refusal. */
   refusedJob: z.string().optional(),
   /** True if an aborted stop had requested PASSIVE, which may still take effect. */

@@ -10,6 +10,7 @@ async function check(
   operatorArgs: readonly string[] = [],
   nodes: readonly object[] = [],
   forbidden?: RegExp,
+  refusal = "forbidden",
 ) {
   const api = await apiServer();
   onTestFinished(() => api.stop());
@@ -24,7 +25,7 @@ async function check(
   api.objects["nodes"] = nodes.map((node) => ({ metadata, ...node }));
   if (forbidden)
     api.instead = ({ url = "" }, response) => {
-      if (forbidden.test(url)) sendError(response, 403, "Forbidden", "forbidden");
+      if (forbidden.test(url)) sendError(response, 403, "Forbidden", refusal);
       return forbidden.test(url);
     };
   api.whileWaiting = () => {
@@ -65,6 +66,13 @@ test("takes the image from the operator's Deployment if there are no backups", a
 
 test.each([/deployments/, /nodes/])("is skipped for a user who cannot list %s", async (forbidden) => {
   expect(await check(withoutBackups, ["--archive-image=jet:1"], [], forbidden)).toMatch(/^Skipped/);
+});
+
+test.each([
+  ["maximum cpu usage per Container is 1, but limit is 2", /^Failed.*losslessRestart.archive.resources/],
+  ['User "dev" cannot create resource "pods"', /^Skipped/],
+])("a pod that is refused with %s", async (refusal, expected) => {
+  expect(await check({}, [], [], /pods\?fieldManager/, refusal)).toMatch(expected);
 });
 
 test("passes an image that is preloaded on every schedulable node, unless the pods always pull it", async () => {

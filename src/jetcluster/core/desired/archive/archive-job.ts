@@ -82,6 +82,8 @@ export interface ArchiveTask {
   readonly deadlineSeconds?: number;
   /** For a restore: the pod starts before the members have joined, and waits for the effect `BeginRestore`. */
   readonly isStandby?: true;
+  /** For a restore: the archive is that of the last stop, so the volume must have no newer copy. */
+  readonly isLastStop?: true;
   /** For a restore: skip the data structures that the members reject. */
   readonly skipsUnrestorable?: true;
   /** For a restore: refuse every map with a MapStore, even an included one. */
@@ -259,6 +261,7 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
       ...(task.kind === "restore" && task.size > task.members.length ? [`--size=${task.size}`] : []),
       ...skipArguments,
       ...(task.isStandby ? ["--begin=OnRequest"] : []),
+      ...(task.isLastStop ? [`--newest-of=${context.cluster.metadata.uid}`] : []),
       ...(task.asSnapshots ? ["--jobs=AsSnapshots"] : []),
     ];
   }

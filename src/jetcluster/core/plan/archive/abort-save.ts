@@ -60,5 +60,8 @@ export function finishAbortedStop(context: LedgerContext, operation: StopOperati
   const jobDeletion = deleteArchiveJob(context, "deleting the save Job of the aborted stop");
   if (jobDeletion) return jobDeletion;
   const next = finishOperation(recordPendingSuspensions(context, operation), operation.from, observationTime(context));
-  return planEffect(context, { kind: "WriteLedger", ledger: next }, "stop aborted: the cluster keeps running");
+  const { lastOperation: last } = next;
+  const refusedGeneration = context.cluster.metadata.generation;
+  const ledger = last?.refusal ? { ...next, lastOperation: { ...last, refusedGeneration } } : next;
+  return planEffect(context, { kind: "WriteLedger", ledger }, "stop aborted: the cluster keeps running");
 }

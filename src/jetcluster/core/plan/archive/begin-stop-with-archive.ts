@@ -31,7 +31,7 @@ import { noLossSinceArchive, noTotalLossSinceArchive } from "../checks/unacknowl
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import { abortStop } from "./abort-save.ts";
-import { archiveJobNotReady, attemptNonce, startArchiveJob } from "./manage-archive-job.ts";
+import { archiveJobNotReady, saveNonce, startArchiveJob } from "./manage-archive-job.ts";
 import { describeSkippedJobs, isMeantToRun, toStuckJobRecord, updateStuckJobs } from "./skip-stuck-jobs-in-save.ts";
 
 export function stopToArchive(context: LedgerContext, because: StopReason): Step {
@@ -61,7 +61,7 @@ export function stopToArchive(context: LedgerContext, because: StopReason): Step
   // it has only those that are known to be meant to run. For each remaining stuck job, `updateStuckJobs` later asks the
   // engine whether the job is restarting or a user has suspended or canceled it.
   const busy = stuckJobs(context).filter((job) => isMeantToRun(context, job));
-  const begun = { size, because, nonce: attemptNonce(context.ledger), accepted, busy: busy.map(toStuckJobRecord) };
+  const begun = { size, because, nonce: saveNonce(context), accepted, busy: busy.map(toStuckJobRecord) };
   const next = beginArchiveStop(
     context.ledger,
     { ...begun, dropsUnwritten: unwrittenAcceptance !== undefined },

@@ -5,6 +5,7 @@
 
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { mapStoresFromSpec } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
+import { contentHash } from "../../../../lib/hash.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import { podAdmissionHash } from "../../desired/pod/shared-scheduling-and-security.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
@@ -32,12 +33,14 @@ import { recordInterruption } from "../loss/track-map-restores.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 
-/**
- * Returns a nonce that is unique to this attempt. The combination of UID and ledger epoch never repeats, even if the
- * cluster is deleted and recreated.
- */
+/** Returns a nonce that stays the same until the ledger is written again. */
 export function attemptNonce({ uid, epoch }: Pick<Ledger, "uid" | "epoch">): string {
   return (uid.replaceAll("-", "") + epoch.toString(16).padStart(8, "0")).slice(-16).padStart(16, "0");
+}
+
+/** Returns the nonce of a new archive, which the ledger must record. A restore of etcd repeats epochs, but not times. */
+export function saveNonce({ ledger, now }: LedgerContext): string {
+  return contentHash([ledger.uid, ledger.epoch, now]).slice(0, 16);
 }
 
 interface ArchiveJobRun {

@@ -18,7 +18,7 @@ import { heldPods } from "../../model/pods/held-pods.ts";
 import { isLastMajority } from "../checks/cluster-health.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor } from "../step/step.ts";
-import { attemptNonce } from "./manage-archive-job.ts";
+import { saveNonce } from "./manage-archive-job.ts";
 
 /**
  * Handles stuck jobs, which the ledger calls `busy`. A job is stuck if it cannot start, or if one of its stages blocks
@@ -75,7 +75,7 @@ export function updateStuckJobs(context: LedgerContext, operation: StopOperation
     .map(({ id }) => ({ id, refresh: false }));
   const next = recordBusyJobs(
     context.ledger,
-    { busy, jobs, nonce: attemptNonce(context.ledger) },
+    { busy, jobs, nonce: saveNonce(context) },
     observationTime(context),
   );
   const write = { kind: "WriteLedger", ledger: next } as const;

@@ -15,6 +15,7 @@ import {
 } from "../../ledger/start-transitions.ts";
 import { finishOperation } from "../../ledger/transitions.ts";
 import { describeDisturbedRestore, describeDroppedData } from "../../messages/describe-dropped-data.ts";
+import { listBackupsCommand } from "../../messages/kubectl-commands.ts";
 import { formatProgress } from "../../model/archive/archive-job-progress.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { archivedJobs } from "../../model/archive/build-archive-record.ts";
@@ -77,7 +78,7 @@ const resubmitAcceptance = (context: ClusterContext) =>
 
 function restoreTask(
   context: LedgerContext,
-  { generation, nonce, digest }: Archive,
+  { generation, nonce, digest, live, chosenAt }: Archive,
   operation: StartOperation,
 ): ArchiveAttempt {
   const { to, mostQuorum, asSnapshots, skipsUnrestorable } = operation;
@@ -88,6 +89,7 @@ function restoreTask(
     nonce,
     digest,
     ...(mostQuorum !== undefined && { mostQuorum }),
+    ...(!live && chosenAt === undefined && !context.ledger.pendingRestore && { isLastStop: true }),
     ...(asSnapshots && { asSnapshots }),
     ...(skipsUnrestorable && { skipsUnrestorable }),
     ...(protectsStores(context, operation) && { protectsStores: true }),
@@ -219,7 +221,8 @@ function runRestoreJob(context: LedgerContext, operation: StartOperation, archiv
     message: "starting the Job that restores the archive",
     progress: restoreInProgress(context),
     outcome: (job) => (job.phase === "Succeeded" ? recordRestoreResult(context, operation, archive, job) : undefined),
-    failure: ({ problem }) => restoreFailed(problem, archive),
+    failure: ({ problem, refusal }) =>
+      refusal === "NewerCopyExists" ? chooseCopy(context, problem, archive) : restoreFailed(problem, archive),
     // A standby pod may only have waited too long for the members.
     retriesAtOnce: ({ isStandby }) => isStandby === true,
   });
@@ -287,6 +290,17 @@ function restoreInProgress({ archiveProgress }: ClusterContext): Blocker {
     needed: "the whole archive restored into the cluster",
     remedy:
       "wait: the duration depends on the size of all job state and maps, and on the speed of the volume and the members",
+  };
+}
+
+function chooseCopy({ cluster }: ClusterContext, problem: string | undefined, archive: Archive): Blocker {
+  const { namespace, name } = cluster.metadata;
+  return {
+    check: "RestoreFailed",
+    observed: problem ?? "the volume has a newer copy than the recorded archive",
+    needed: `your decision between the newer copy and ${archiveName(archive)} of ${archive.at}, because Kubernetes objects seem to have been restored`,
+    remedy: `nothing has been restored or deleted; start from either copy with: kubectl jet backup restore ${name} ID -n ${namespace}`,
+    command: listBackupsCommand(cluster.metadata),
   };
 }
 

@@ -1,4 +1,5 @@
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
+import { archiveName } from "../../ledger/archive-record-schema.ts";
 import { partialLoss } from "../../ledger/loss-record.ts";
 import { copiesLostWith } from "../../model/loss/detect-simultaneous-member-loss.ts";
 import { findLoss } from "../../model/loss/list-unresolved-losses.ts";
@@ -40,7 +41,13 @@ export function stateLost(assessment: Assessment): ConditionResult {
   if (step.kind === "effect" && step.effect.kind === "WriteLedger" && partialLoss(step.effect.ledger)) {
     return { type, status: "Unknown", reason: "PartitionsNotSafe", message: `Recording a loss: ${step.message}.` };
   }
-  return { type, status: "False", reason: "StateKept", message: "No loss of jobs or data is known." };
+  return { type, status: "False", reason: "StateKept", message: describeKeptState(assessment) };
+}
+
+function describeKeptState({ ledger }: Assessment): string {
+  const { archive, pendingRestore } = ledger ?? {};
+  if (!archive || pendingRestore?.nonce !== archive.nonce) return "No loss of jobs or data is known.";
+  return `The state is being restored from ${archiveName(archive)} of ${archive.at}, without any later changes.`;
 }
 
 interface ReportedLoss extends Pick<ConditionResult, "status" | "reason"> {

@@ -26,6 +26,9 @@ export function unwrittenEntriesAcceptance(context: ClusterContext): string | un
 export const entriesWritten: Gate = (context) => {
   const last = abortedStop(context);
   if (!last || unwrittenEntriesAcceptance(context) !== undefined) return undefined;
+  // After an edit, such as a new request to stop, the store may have been repaired.
+  const { generation } = context.cluster.metadata;
+  if ((last.refusedGeneration ?? generation) !== generation) return undefined;
   if (Math.abs(context.now - Date.parse(last.finishedAt)) > retryMillis) return undefined;
   return {
     check: "UnwrittenEntries",

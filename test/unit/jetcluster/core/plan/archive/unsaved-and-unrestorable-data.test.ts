@@ -152,6 +152,7 @@ describe("a stop that found unwritten entries of a write-behind store", () => {
         result: "Abandoned",
         finishedAt: new Date(finishedAt).toISOString(),
         refusal: "UnwrittenEntries",
+        refusedGeneration: 1,
         message: "UnwrittenEntries: map queued has 100 entries",
       },
     }),
@@ -164,6 +165,10 @@ describe("a stop that found unwritten entries of a write-behind store", () => {
     expect(ledgerAfter(abortedAt(now - 301_000))?.operation).toEqual(
       expect.not.objectContaining({ dropsUnwritten: true }),
     );
+  });
+
+  test("is tried again without that wait after a new request", () => {
+    expect(ledgerAfter({ ...abortedAt(now - 61_000), metadata: { generation: 3 } })?.operation?.kind).toBe("Stop");
   });
 
   test("drops them once the user has accepted that, and consumes the acceptance", () => {
