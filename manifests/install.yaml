@@ -5811,6 +5811,22 @@ spec:
                       description: Time that the snapshot took.
                       minimum: 0
                       format: int64
+                kafkaRetention:
+                  type: object
+                  description: The shortest retention among the job's Kafka topics, as the job last saw it.
+                  required:
+                    - topic
+                    - seconds
+                  properties:
+                    topic:
+                      type: string
+                      description: The topic.
+                      maxLength: 1024
+                    seconds:
+                      type: integer
+                      description: How long it keeps a record.
+                      minimum: 0
+                      format: int64
                 flow:
                   type: object
                   description: Whether data flows through the job.
@@ -5950,7 +5966,7 @@ spec:
                     properties:
                       reason:
                         type: string
-                        description: ResultsMayChange, InputMayBeSkipped, InputLost, OutputLost or JournalOverflowed.
+                        description: ResultsMayChange, InputMayBeSkipped, InputExpiring, InputLost, OutputLost or JournalOverflowed.
                         maxLength: 128
                       message:
                         type: string

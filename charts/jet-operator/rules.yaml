@@ -271,6 +271,16 @@ groups:
           description: >-
             The operator has resumed the job {{ $value | printf "%.0f" }} times in the last hour. `status.lastError`
             shows the most recent failure.
+      - alert: JetJobInputExpiring
+        # A stop does not silence it, because Kafka keeps deleting records.
+        expr: jetjob_warning{reason="InputExpiring"} == 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Kafka may delete records before JetJob {{ $labels.namespace }}/{{ $labels.name }} has read them.
+          description: >-
+            The job is suspended or behind by more than half of a topic's retention. `status.warnings` names the topic.
       - alert: JetJobNoRecentSnapshot
         expr: >-
           time() - jetjob_last_snapshot_timestamp_seconds > 900

@@ -133,12 +133,19 @@ export const status = z
       })
       .describe("The job's last snapshot. While the job runs, this field is refreshed every five minutes.")
       .exactOptional(),
+    kafkaRetention: z
+      .object({
+        topic: name().describe("The topic."),
+        seconds: amount().describe("How long it keeps a record."),
+      })
+      .describe("The shortest retention among the job's Kafka topics, as the job last saw it.")
+      .exactOptional(),
     flow: flow.describe("Whether data flows through the job.").exactOptional(),
     warnings: z
       .array(
         z.object({
           reason: shortText().describe(
-            "ResultsMayChange, InputMayBeSkipped, InputLost, OutputLost or JournalOverflowed.",
+            "ResultsMayChange, InputMayBeSkipped, InputExpiring, InputLost, OutputLost or JournalOverflowed.",
           ),
           message: longText().describe("The stage, what happens to it, and the remedy."),
         }),

@@ -19,6 +19,10 @@ export interface KafkaReport {
   readonly seek?: Section | undefined;
   /** The ranges of offsets that the last failed execution had read after its last snapshot. */
   readonly readSinceSnapshot?: Section | undefined;
+  /** Each line has a retention in milliseconds, which is -1 if it is unlimited or unknown, and a topic. */
+  readonly retention?: Section | undefined;
+  /** The partitions in which an unread record was past half of its retention. */
+  readonly oldInput?: Section | undefined;
 }
 
 /** Lists the newest lines, so that the text changes with each further one. */

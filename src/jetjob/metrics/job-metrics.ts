@@ -58,6 +58,12 @@ const definitions: readonly GaugeDefinition<JobFacts>[] = [
   },
   blockedGauge,
   {
+    name: "warning",
+    help: "Has the value 1 for each reason in status.warnings. Absent otherwise.",
+    labels: ["reason"],
+    samples: ({ warnings }) => warnings.map((reason) => [{ reason }, 1]),
+  },
+  {
     name: "revision",
     help: "Number of the revision that runs or ran last. Absent before the first submission.",
     samples: (job) => singleSample(job.revision),
@@ -136,6 +142,7 @@ function jobFacts({ metadata, spec }: JetJob, status: JetJobStatus, live: LiveJo
     conditions: conditions.map((condition) => ({ type: condition.type, status: condition.status })),
     stalledReason: conditions.find((condition) => condition.type === "Stalled" && condition.status === "True")?.reason,
     blockedBy: blockedBy.map(({ check }) => check),
+    warnings: [...new Set(status.warnings?.map(({ reason }) => reason))],
     revision: status.revision,
     restarts: status.restarts ?? 0,
     flowState: status.flow?.state,

@@ -247,6 +247,11 @@ test.each<[string, Record<string, Value>, string[]]>([
   ["has failed", jobIn("Failed", "RollbackFailed"), ["JetJobFailed"]],
   ["has lost its state", jobIn("Failed", "StateLost"), ["JetJobStateLost"]],
   ["restarts every ten minutes", { ...jobIn("Stable"), [restarts]: "x0.1" }, ["JetJobRestarting"]],
+  [
+    "is suspended for half of its topic's retention",
+    { ...jobIn("Suspended"), [`jetjob_warning{${fraud},reason="InputExpiring"}`]: 1 },
+    ["JetJobInputExpiring"],
+  ],
   ["takes no more snapshots", { ...jobIn("Stable"), [snapshotTime]: 0 }, ["JetJobNoRecentSnapshot"]],
   [
     "has missed many snapshots",

@@ -94,6 +94,18 @@ describe("a job with default settings", { timeout: 300_000 }, () => {
     ]);
   });
 
+  test.each([
+    { topic: "brief", retention: 8_000, old: ["partition 0 of topic brief"] },
+    { topic: "lasting", retention: 3_600_000, old: undefined },
+  ])("reports a backlog only after half of the retention of $topic", async ({ topic, retention, old }) => {
+    await rig.command(`kafka create ${topic} 1 ${retention}`);
+    await rig.command(`kafka write ${topic} 5000 x`);
+    const id = await rig.command(`kafka read ${topic} 20 0`);
+    const report = async () => knownValue(await engineJobs.details(rig.target, [id], signal)).get(id)?.kafka;
+    await expect.poll(async () => (await report())?.retention?.lines, polling).toEqual([`${retention} ${topic}`]);
+    await expect.poll(async () => (await report())?.oldInput?.lines, polling).toEqual(old);
+  });
+
   test("names a bad record or its range, and skips only that record", async () => {
     const job = await SummingJob.start("bad");
     await job.write(1, "deserializer", 2, "projection", 4, -1, 8);

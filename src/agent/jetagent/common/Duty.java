@@ -33,6 +33,7 @@ public enum Duty {
     UNBLOCK_SHUTDOWN("unblockShutdown", "4.5"),
     HEAP_METRICS("heapMetrics", "4.5"),
     KAFKA_LAG("kafkaLag", "5.2"),
+    KAFKA_RETENTION("kafkaRetention", "5.2"),
     REPORT("report");
 
     final String switchName;

@@ -11,7 +11,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import jetagent.common.Duty;
 import jetagent.engine.JobExecution;
+import jetagent.results.KafkaRetention;
 
 /**
  * Measures how far one source's processors in this member are behind the ends of their partitions. A consumer's own lag
@@ -33,6 +35,8 @@ final class KafkaSourceLag extends Thread {
     private final JobExecution execution;
     private final List<Object> processors = new ArrayList<>();
     private volatile Long records = NOT_MEASURED;
+    /** Null without the duty. */
+    private KafkaRetention retention;
 
     KafkaSourceLag(JobExecution execution, Processor.Context context) {
         super("jet-operator-kafka-lag");
@@ -66,6 +70,7 @@ final class KafkaSourceLag extends Thread {
                     jobClasses == null ? processors.get(0).getClass().getClassLoader() : jobClasses);
             Function<Object, Object> createConsumer =
                     (Function<Object, Object>) field(processors.get(0), "kafkaConsumerFn");
+            if (Duty.KAFKA_RETENTION.isEnabled()) retention = new KafkaRetention(processors.get(0), context);
             try (AutoCloseable consumer = (AutoCloseable) createConsumer.apply(context)) {
                 do {
                     records = measure(consumer);
@@ -86,7 +91,7 @@ final class KafkaSourceLag extends Thread {
         return !execution.isDone();
     }
 
-    private Long measure(Object consumer) throws ReflectiveOperationException {
+    private Long measure(Object consumer) throws ReflectiveOperationException, InterruptedException {
         Map<Object, Long> positions;
         Map<?, ?> ends;
         try {
@@ -106,6 +111,8 @@ final class KafkaSourceLag extends Thread {
             if (position == null) return NOT_MEASURED;
             lag += Math.max(0, (Long) end.getValue() - position);
         }
+        positions.keySet().retainAll(ends.keySet());
+        if (retention != null) retention.checkIfDue(consumer, positions, ends);
         return lag;
     }
 

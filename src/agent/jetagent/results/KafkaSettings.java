@@ -22,7 +22,7 @@ final class KafkaSettings {
     }
 
     /** A consumer does not keep its settings, but the connector's function that creates it does. */
-    private static List<Properties> settings(KafkaSource source, Processor.Context context)
+    static List<Properties> settings(KafkaSource source, Processor.Context context)
             throws ReflectiveOperationException {
         Object createConsumer = field(source.processor, "kafkaConsumerFn", null);
         if (createConsumer == null) {

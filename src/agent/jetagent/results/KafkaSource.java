@@ -76,6 +76,11 @@ final class KafkaSource {
         committedOffset = clientClass(api, "clients.consumer.OffsetAndMetadata").getConstructor(long.class);
     }
 
+    /** @param name relative to the package {@code org.apache.kafka} */
+    Class<?> clientClass(String name) throws ReflectiveOperationException {
+        return clientClass(Fields.find(processor, "consumer").getType(), name);
+    }
+
     private static Class<?> clientClass(Class<?> consumerApi, String name) throws ClassNotFoundException {
         String qualified = consumerApi.getName().replaceFirst("clients\\.consumer\\.\\w+$", name);
         return Class.forName(qualified, false, consumerApi.getClassLoader());

@@ -14,7 +14,8 @@ import { pendingSeek } from "../plan/kafka-requests.ts";
 import type { JobBlocker, JobStep } from "../plan/step/step.ts";
 import { jobConditions } from "./conditions.ts";
 import { flowStatus, refreshMillis } from "./flow-status.ts";
-import { type Blockage, findBlockage, progressBlocker } from "./job-progress.ts";
+import { type Blockage, findBlockage, type ProgressInputs, progressBlocker } from "./job-progress.ts";
+import { retentionWarnings, shortestRetention } from "./kafka-retention.ts";
 import { jobPhase } from "./phase.ts";
 import { lastingWarnings, lossWarnings } from "./program-warnings.ts";
 
@@ -33,6 +34,7 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
   const phase = jobPhase(inputs);
   const lastSnapshot = describeSnapshot(observation, ledger, owned, blockage);
   const flow = flowStatus(job, blockage, lastSnapshot);
+  const kafkaRetention = shortestRetention(job);
   const isEnding = jetJob.metadata.deletionTimestamp !== undefined && jetJob.spec.deletionPolicy !== "Orphan";
   const lock = isEnding ? undefined : ledger.rollout?.lock;
   const jobStatus = owned?.status ?? (ledger.job?.completed ? "COMPLETED" : ledger.job && "UNKNOWN");
@@ -41,7 +43,8 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     phase,
     ...(jobStatus && { jobStatus }),
     ...describeLedger(ledger),
-    ...describeWarnings(observation, ledger),
+    ...describeWarnings(job, lastSnapshot),
+    ...(kafkaRetention && { kafkaRetention }),
     ...describeSeek(observation, ledger),
     ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),
@@ -121,9 +124,10 @@ function describeLedger({
   };
 }
 
-function describeWarnings(observation: JobObservation, ledger: JobLedger): JetJobStatus {
+function describeWarnings(job: ProgressInputs, lastSnapshot: JetJobStatus["lastSnapshot"]): JetJobStatus {
+  const { observation, ledger } = job;
   const findings = lastingWarnings(acceptancesOn(observation.cluster, observation.jetJob.spec), ledger).warnings ?? [];
-  const warnings = [...lossWarnings(observation), ...findings].slice(0, statusLimit.jobs);
+  const warnings = [...lossWarnings(observation), ...retentionWarnings(job, lastSnapshot), ...findings].slice(0, statusLimit.jobs);
   return warnings.length > 0 ? { warnings } : {};
 }
 

@@ -25,7 +25,9 @@ public class KafkaJobs {
         switch (command[0]) {
             case "create":
                 try (Admin admin = Admin.create(settings())) {
-                    return admin.createTopics(List.of(new NewTopic(command[1], Integer.parseInt(command[2]), (short) 1))).all().get();
+                    NewTopic topic = new NewTopic(command[1], Integer.parseInt(command[2]), (short) 1);
+                    if (command.length > 3) topic.configs(Map.of("retention.ms", command[3]));
+                    return admin.createTopics(List.of(topic)).all().get();
                 }
             case "write":
                 return write(command[1], Integer.parseInt(command[2]), command[3].equals("null") ? null : command[3], command.length > 4);
