@@ -4464,6 +4464,10 @@ spec:
                       type: string
                       description: Name of the JetJob.
                       maxLength: 1024
+                    jobName:
+                      type: string
+                      description: Its `spec.jobName`, if it has one.
+                      maxLength: 1024
                     uid:
                       type: string
                       description: UID of the JetJob.

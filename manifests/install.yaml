@@ -4479,6 +4479,10 @@ spec:
                       type: string
                       description: Name of the JetJob.
                       maxLength: 1024
+                    jobName:
+                      type: string
+                      description: Its `spec.jobName`, if it has one.
+                      maxLength: 1024
                     uid:
                       type: string
                       description: UID of the JetJob.
@@ -5192,12 +5196,14 @@ spec:
               type: object
             spec:
               type: object
-              description: Desired state of the job. The JetJob's name is also the job's name in Hazelcast.
+              description: Desired state of the job.
               required:
                 - cluster
               x-kubernetes-validations:
                 - rule: has(self.jar) != has(self.sql)
                   message: exactly one of jar and sql must be given
+                - rule: "has(self.jobName) ? has(oldSelf.jobName) && self.jobName == oldSelf.jobName : !has(oldSelf.jobName)"
+                  message: jobName cannot be added, changed or removed, because it identifies the job with its state
               properties:
                 cluster:
                   type: string
@@ -5208,6 +5214,12 @@ spec:
                   x-kubernetes-validations:
                     - rule: self == oldSelf
                       message: "cluster cannot be changed, because the job's state is in that cluster: create another JetJob"
+                jobName:
+                  type: string
+                  description: The job's name in Hazelcast, if it is not the JetJob's name. Set it to adopt a job whose name Kubernetes does not accept.
+                  pattern: ^[^\x00-\x1f\x7f]+$
+                  minLength: 1
+                  maxLength: 200
                 jar:
                   type: object
                   description: A Java program whose `main` method submits exactly one job through `Hazelcast.bootstrappedInstance()`, or `Jet.bootstrappedInstance()` on Jet 4.5.

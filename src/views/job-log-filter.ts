@@ -1,8 +1,10 @@
+import { jobNameOf } from "../api/jetjob/labels-annotations-and-names.ts";
 import type { JetJobStatus } from "../api/jetjob/jet-job.ts";
 
 /** The fields of a JetJob that identify it in a log. A job without a JetJob can be described in the same way. */
 export interface LoggedJob {
   readonly metadata: { readonly name: string };
+  readonly spec?: { readonly jobName?: string };
   readonly status?: Pick<JetJobStatus, "jobId" | "revisions" | "packages">;
 }
 
@@ -15,11 +17,13 @@ const continuation =
  * job's own classes, and those that mention the job, its dry run, one of its snapshot copies or the ID of one of its
  * revisions. The name alone is not enough, because the cluster or a map may have the same name.
  */
-export function createJobLogFilter({ metadata: { name }, status }: LoggedJob): (line: string) => boolean {
+export function createJobLogFilter(job: LoggedJob): (line: string) => boolean {
+  const { metadata, status } = job;
+  const name = jobNameOf(job);
   const ids = [status?.jobId, ...(status?.revisions ?? []).map(({ jobId }) => jobId)].flatMap((id) => id || []);
   // Hazelcast writes `job 'NAME'` in its own messages, `[NAME/VERTEX#0]` before the messages of a processor, and
   // `ProcessorTasklet{NAME/VERTEX#0}` before the stack trace of a processor that failed.
-  const marks = [`'${name}'`, `'${name}.`, `[${name}/`, `{${name}/`, ...ids];
+  const marks = [`'${name}'`, `'${name}.`, `'${metadata.name}.`, `[${name}/`, `{${name}/`, ...ids];
   const isOwnEntry = createOwnEntryFilter(status?.packages ?? []);
   let isAboutJob = false;
   return (line) => {

@@ -249,6 +249,7 @@ export const status = z
     jobLock: z
       .object({
         name: name().describe("Name of the JetJob."),
+        jobName: name().describe("Its `spec.jobName`, if it has one.").exactOptional(),
         uid: name().describe("UID of the JetJob."),
         token: shortText().describe("The token of the JetJob's `status.lockRequest`."),
       })

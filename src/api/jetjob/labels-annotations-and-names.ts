@@ -40,6 +40,14 @@ export const jobChildNames = (name: string) => ({
   helperJob: (task: HelperTask, attempt: number | string) => `${name}-${task}-${attempt}`,
 });
 
+/** Returns the name of the JetJob's job in the engine. */
+export function jobNameOf(jetJob: {
+  readonly metadata: { readonly name: string };
+  readonly spec?: { readonly jobName?: string | undefined };
+}): string {
+  return jetJob.spec?.jobName ?? jetJob.metadata.name;
+}
+
 /** The short-lived job with which a helper pod validates an SQL statement or forces a suspension. */
 export const dryRunJobName = (name: string) => `${name}.check`;
 

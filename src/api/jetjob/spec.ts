@@ -62,6 +62,11 @@ export const spec = z
         message: "cluster cannot be changed, because the job's state is in that cluster: create another JetJob",
       }),
     }),
+    jobName: text(200, "^[^\\x00-\\x1f\\x7f]+$")
+      .describe(
+        "The job's name in Hazelcast, if it is not the JetJob's name. Set it to adopt a job whose name Kubernetes does not accept.",
+      )
+      .exactOptional(),
     jar: jar.exactOptional(),
     sql: sql.exactOptional(),
     pod: pod.exactOptional(),
@@ -93,6 +98,12 @@ export const spec = z
       .exactOptional(),
   })
   .meta({
-    description: "Desired state of the job. The JetJob's name is also the job's name in Hazelcast.",
-    ...rules({ rule: "has(self.jar) != has(self.sql)", message: "exactly one of jar and sql must be given" }),
+    description: "Desired state of the job.",
+    ...rules(
+      { rule: "has(self.jar) != has(self.sql)", message: "exactly one of jar and sql must be given" },
+      {
+        rule: "has(self.jobName) ? has(oldSelf.jobName) && self.jobName == oldSelf.jobName : !has(oldSelf.jobName)",
+        message: "jobName cannot be added, changed or removed, because it identifies the job with its state",
+      },
+    ),
   });

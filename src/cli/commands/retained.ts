@@ -70,6 +70,7 @@ interface RetainedState {
   readonly namespace: string;
   readonly name: string;
   readonly cluster: string;
+  readonly jobName: string | undefined;
   readonly revision: number | undefined;
   readonly jobId: string | undefined;
   readonly snapshots: readonly string[];
@@ -86,21 +87,21 @@ async function listRetained({ client }: Session, where: { readonly namespace?: s
 function readRetained({ metadata = {}, data }: V1ConfigMap): RetainedState[] {
   const reading = readJobLedger(data?.[ledgerKey]);
   if (reading.kind !== "ledger") return [];
-  const { retainedIn: cluster, job, saved, namedSnapshots = [], copies = [] } = reading.ledger;
+  const { retainedIn: cluster, jobName, job, saved, namedSnapshots = [], copies = [] } = reading.ledger;
   const namespace = metadata.namespace ?? "";
   const name = metadata.labels?.[jobLabel.job] ?? "";
   const snapshots = [...namedSnapshots, ...copies.flatMap((copy) => (copy.discarded ? [] : copy.name))];
   return cluster === undefined
     ? []
-    : [{ namespace, name, cluster, revision: (job ?? saved)?.revision?.number, jobId: job?.id, snapshots }];
+    : [{ namespace, name, cluster, jobName, revision: (job ?? saved)?.revision?.number, jobId: job?.id, snapshots }];
 }
 
 /** The JetJob has its finalizer from the start, so that it can be deleted at once. Its statement is never prepared. */
-function cancelingJetJob({ namespace, name, cluster }: RetainedState) {
+function cancelingJetJob({ namespace, name, cluster, jobName }: RetainedState) {
   return {
     apiVersion: jetJobKind.apiVersion,
     kind: jetJobKind.kind,
     metadata: { namespace, name, finalizers: [jobFinalizer] },
-    spec: { cluster, suspend: true, deletionPolicy: "Cancel", sql: { statement: "SINK INTO unused VALUES (0, 0)" } },
+    spec: { cluster, jobName, suspend: true, deletionPolicy: "Cancel", sql: { statement: "SINK INTO unused VALUES (0, 0)" } },
   };
 }

@@ -10,7 +10,7 @@ import { defineCommand, type Invocation, type OptionValues } from "../command-de
 import type { Target } from "../connection/connection-flags.ts";
 import { UsageError } from "../errors.ts";
 import { objectTitle, readCluster } from "../fetch-clusters.ts";
-import { requireClusterAccepts } from "../submit/check-cluster.ts";
+import { requireNoTwin, requireClusterAccepts } from "../submit/check-cluster.ts";
 import { parseGuarantee } from "../submit/convert-sql-script.ts";
 import { followRollout } from "../submit/follow-rollout.ts";
 import { previewOffline, previewOnServer } from "../submit/preview-submissions.ts";
@@ -22,6 +22,7 @@ import { formatJson } from "../terminal-output-formatting.ts";
 
 const options = {
   name: { type: "string", value: "JETJOB", description: "name of the JetJob; default: from CREATE JOB or the file" },
+  "job-name": { type: "string", value: "NAME", description: "name of a new JetJob's job in Hazelcast, if that differs" },
   class: { type: "string", value: "CLASS", description: "main class; default: from the JAR's manifest" },
   guarantee: {
     type: "string",
@@ -93,6 +94,7 @@ Exits with code 1 if the revision is refused or rolled back.`,
     const timeoutMillis = parseDurationFlag("timeout", timeout);
     const cluster = parseClusterName(word);
     const policy = parseDeletionPolicy(optionValues["deletion-policy"]);
+    const jobName = parseJobName(optionValues["job-name"]);
     const config = parseJobConfig(optionValues);
     const pod = parseSecrets(optionValues.secret ?? []);
     const passwords = optionValues["allow-passwords"] ? "Allow" : "Refuse";
@@ -106,6 +108,7 @@ Exits with code 1 if the revision is refused or rolled back.`,
       ...each,
       spec: {
         ...each.spec,
+        ...jobName,
         ...policy,
         ...pod,
         ...findings,
@@ -128,6 +131,12 @@ Exits with code 1 if the revision is refused or rolled back.`,
     return 0;
   },
 });
+
+function parseJobName(jobName: string | undefined): Pick<Submission["spec"], "jobName"> {
+  if (jobName === undefined) return {};
+  if (specSchema.shape.jobName.safeParse(jobName).success) return { jobName };
+  throw new UsageError(`invalid --job-name "${jobName}": expected 1 to 200 characters, and no control character`);
+}
 
 function parseDeletionPolicy(given: string | undefined): Pick<Submission["spec"], "deletionPolicy"> {
   if (given === undefined) return {};
@@ -194,7 +203,7 @@ async function deploy(
   const cluster = await readCluster(session, clusterName);
   for (const submission of submissions) {
     requireClusterAccepts(session, cluster, submission);
-    await checkWrite(session, submission);
+    requireNoTwin(cluster, submission, (await checkWrite(session, submission)).job);
   }
   const report = optionValues.output ? terminal.printError : terminal.print;
   const jobs: JetJob[] = [];

@@ -1,5 +1,7 @@
 /** The checks of the JetCluster that `submit` makes before it uploads or changes anything. */
 
+import { type JetJob } from "../../api/jetjob/jet-job.ts";
+import { jobNameOf } from "../../api/jetjob/labels-annotations-and-names.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { maxHeapShare, memoryLimitFor, roomForUpload } from "../../hazelcast/heap-capacity.ts";
 import { patchCommand } from "../../jetcluster/core/messages/kubectl-commands.ts";
@@ -13,8 +15,8 @@ import type { JarFile } from "./read-jar-file.ts";
 import type { Submission } from "./read-submissions.ts";
 
 /** @throws Refused */
-export function requireClusterAccepts(session: Session, cluster: JetCluster, { name, sqlName, jar }: Submission): void {
-  const { metadata, spec, status } = cluster;
+export function requireClusterAccepts(session: Session, cluster: JetCluster, { jar }: Submission): void {
+  const { metadata, spec } = cluster;
   const title = namespacedName(cluster);
   if (!spec.jobs.allowJetJobs) {
     const command = session.kubectl(patchCommand(metadata, { jobs: { allowJetJobs: true } }));
@@ -27,11 +29,20 @@ export function requireClusterAccepts(session: Session, cluster: JetCluster, { n
   if (spec.suspend || spec.replicas === 0) {
     throw new Refused(`${title} is stopped: ${session.plugin(`start ${metadata.name} -n ${metadata.namespace}`)}`);
   }
-  if (sqlName !== undefined && sqlName !== name && status?.jobs?.some((job) => job.name === sqlName)) {
-    throw new Refused(
-      `the job ${sqlName} already runs in ${title}, and the JetJob ${name} would run beside it; drop that job first, or pass --name`,
-    );
-  }
+}
+
+/**
+ * A JetJob cannot change its job's name, so an existing one keeps the name that it has.
+ * @param stored the JetJob as the submission would leave it
+ * @throws Refused
+ */
+export function requireNoTwin(cluster: JetCluster, { name, spec: { jobName } }: Submission, stored: JetJob): void {
+  if (jobName === undefined || jobName === jobNameOf(stored)) return;
+  if (!cluster.status?.jobs?.some((job) => job.name === jobName)) return;
+  throw new Refused(
+    `the job ${jobName} already runs in ${namespacedName(cluster)}, and the job of the JetJob ${name} would run beside it; ` +
+      "drop that job first, or pass another --name with --job-name",
+  );
 }
 
 const readyMillis = 120_000;

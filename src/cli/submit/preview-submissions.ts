@@ -2,7 +2,7 @@
 
 import type { Session } from "../api-server-session.ts";
 import { readCluster } from "../fetch-clusters.ts";
-import { requireClusterAccepts } from "./check-cluster.ts";
+import { requireNoTwin, requireClusterAccepts } from "./check-cluster.ts";
 import { manifestOf, type Submission, withOwnState } from "./read-submissions.ts";
 import { checkWrite } from "./write-jet-job.ts";
 
@@ -31,6 +31,7 @@ export async function previewOnServer(
   for (const submission of submissions) {
     requireClusterAccepts(session, cluster, submission);
     const { job, note } = await checkWrite(session, submission);
+    requireNoTwin(cluster, submission, job);
     const notes = [...(note ? [note] : []), ...describeNeededSnapshot(submission, job.spec)];
     previews.push(preview({ ...submission, spec: job.spec }, session.namespace, notes));
   }

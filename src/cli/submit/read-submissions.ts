@@ -17,11 +17,9 @@ import { type JarFile, manifestMainClass, readJarFile } from "./read-jar-file.ts
 
 export interface Submission {
   readonly name: string;
-  /** The name that the job would have if the file ran in the SQL shell. */
-  readonly sqlName?: string | undefined;
   readonly spec: Pick<
     JetJobSpec,
-    "cluster" | "jar" | "sql" | "config" | "pod" | "acceptFindings" | "startFrom" | "deletionPolicy"
+    "cluster" | "jobName" | "jar" | "sql" | "config" | "pod" | "acceptFindings" | "startFrom" | "deletionPolicy"
   >;
   /** A JetJob that has this SQL keeps it, so that submitting an unchanged script restarts nothing. */
   readonly equivalentSql?: JetJobSpec["sql"] | undefined;
@@ -75,6 +73,11 @@ export function withOwnState(submission: Submission): Submission {
   return submission.isUpgrade ? { ...submission, spec } : submission;
 }
 
+export function withJobName(submission: Submission, jobName: string | undefined): Submission {
+  const { jobName: _, ...spec } = submission.spec;
+  return { ...submission, spec: { ...spec, ...(jobName !== undefined && { jobName }) } };
+}
+
 export function manifestOf({ name, spec, mainClass }: Submission, namespace: string | undefined) {
   const { apiVersion, kind } = jetJobKind;
   const annotations = mainClass && { annotations: { [annotation.mainClass]: mainClass } };
@@ -93,7 +96,7 @@ async function fromJar(request: Request): Promise<Submissions> {
   return {
     submissions: [
       {
-        name: jobName(request, artifactName(path)),
+        name: jetJobName(request, artifactName(path)),
         spec: { cluster, jar },
         jar: file,
         mainClass: mainClass ?? manifestMainClass(file),
@@ -115,13 +118,11 @@ async function fromSql(request: Request, terminal: Terminal): Promise<Submission
     throw unsupportedStatement(source, dataChanges[0].statement);
   }
   if (passwordLines.length > 0 && request.passwords === "Refuse") throw passwordRefusal(source, passwordLines);
-  const submissions = jobs.map(({ name, spec, isUpgrade, equivalentSql }) => ({
-    isUpgrade,
-    equivalentSql,
-    name: jobName(request, name ?? parse(path).name),
-    sqlName: request.name === undefined ? name : undefined,
-    spec: { cluster, ...spec },
-  }));
+  const submissions = jobs.map(({ name: sqlName, spec, isUpgrade, equivalentSql }) => {
+    const name = jetJobName(request, sqlName ?? parse(path).name);
+    const keepsSqlName = request.name === undefined && sqlName !== undefined && sqlName !== name;
+    return { isUpgrade, equivalentSql, name, spec: { cluster, ...(keepsSqlName && { jobName: sqlName }), ...spec } };
+  });
   return { submissions, notes };
 }
 
@@ -130,7 +131,7 @@ function artifactName(path: string): string {
   return parse(path).name.replace(/-(v?\d+\.\d.*|\d+-SNAPSHOT.*|jar-with-dependencies|all|shaded)$/, "");
 }
 
-function jobName({ name }: Request, suggestion: string): string {
+function jetJobName({ name }: Request, suggestion: string): string {
   if (name !== undefined) return parseJetJobName(name);
   const derived = suggestion.toLowerCase().replace(/[_. ]+/g, "-");
   if (derived.length <= maxNameLength && new RegExp(namePattern).test(derived)) return derived;

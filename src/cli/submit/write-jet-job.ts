@@ -16,7 +16,7 @@ import { editJetJob } from "../jetjob/edit-jet-job.ts";
 import { annotationPatch } from "../patch-cluster.ts";
 import { getIfExists } from "../plan/dry-run-kubectl-apply.ts";
 import { scriptToken } from "./convert-sql-script.ts";
-import { manifestOf, type Submission, withOwnState } from "./read-submissions.ts";
+import { manifestOf, type Submission, withJobName, withOwnState } from "./read-submissions.ts";
 
 export interface WrittenJob {
   readonly job: JetJob;
@@ -87,7 +87,7 @@ async function adoptRetainedState(
     if (reading.kind !== "ledger" || reading.ledger.retainedIn !== submission.spec.cluster)
       return { adopted: submission };
     const note = `The JetJob ${name} continues with the state that a deleted JetJob of this name has kept.`;
-    return { adopted: withOwnState(submission), note };
+    return { adopted: withJobName(withOwnState(submission), reading.ledger.jobName), note };
   } catch (error) {
     if (!(error instanceof ForbiddenError)) throw error;
     return { adopted: submission };

@@ -1,7 +1,7 @@
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
-import { dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { jobNameOf, dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { describeFlowWarnings } from "../../jetjob/core/status/flow-status.ts";
 import { truncateText } from "../../lib/truncate-text-and-format-time.ts";
 import { wantedMembers } from "../../views/autoscaling-summary.ts";
@@ -83,9 +83,10 @@ export function jobRows({ cluster, jetJobs }: ClusterObjects, presenter: Present
 }
 
 /** During a rollout, the cluster's status can list the new job before the JetJob's status has its ID. */
-function belongsTo({ id, name }: EngineJob, { metadata, status = {} }: JetJob): boolean {
+function belongsTo({ id, name }: EngineJob, jetJob: JetJob): boolean {
+  const { status = {} } = jetJob;
   if (id === status.jobId || status.revisions?.some(({ jobId }) => jobId === id)) return true;
-  return status.rollout !== undefined && (name === metadata.name || name === dryRunJobName(metadata.name));
+  return status.rollout !== undefined && (name === jobNameOf(jetJob) || name === dryRunJobName(jobNameOf(jetJob)));
 }
 
 /** Describes a job that the load signals of its cluster report as falling behind. */

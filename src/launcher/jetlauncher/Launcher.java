@@ -53,7 +53,7 @@ public final class Launcher {
     private static void fetchUploadedJar(JetInstance jet, Options options) throws IOException {
         if (StoredJar.fetch(
                 jet.getMap(UnmanagedJobs.STAMPS_MAP),
-                options.text("name"),
+                options.text("upload-of"),
                 options.text("sha256"),
                 options.text("jar"))) return;
         throw new Failure("The jar " + options.text("upload")

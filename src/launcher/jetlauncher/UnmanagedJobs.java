@@ -5,6 +5,7 @@ import com.hazelcast.jet.Job;
 import com.hazelcast.jet.impl.JobRepository;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -55,8 +56,9 @@ final class UnmanagedJobs {
     }
 
     private boolean belongsToOtherJetJob(JetInstance jet, String name) {
+        Map<String, ?> stamps = jet.getMap(STAMPS_MAP);
         return name.endsWith(SqlDryRun.NAME_SUFFIX)
-                || (!name.equals(ownName) && jet.getMap(STAMPS_MAP).containsKey(name));
+                || (!name.equals(ownName) && (stamps.containsKey(name) || stamps.containsKey("job:" + name)));
     }
 
     /** Unlike the list of jobs, the engine's maps leave out SQL queries. */

@@ -199,6 +199,33 @@ describe.concurrent("with several JetJobs in one cluster", testOptions, () => {
     await job.remove();
   });
 
+  test("takes over a job whose name Kubernetes does not accept, and keeps it apart from other JetJobs", async () => {
+    const job = jobNamed("fraud-scores");
+    const sample = { name: "Fraud Scores", map: job.name, keys: 10, rate: 50 };
+    await submitSampleJob(clusterHost, target, sample);
+    const before = await waitForCount(reader, { map: job.name, keys: 10, count: 100, timeoutMillis });
+    const jar = { ...fromImage, mainClass: "sample.SampleJob", arguments: sampleJobArguments(sample) };
+    const spec = { jar, jobName: sample.name, adopt: true };
+    await job.apply(spec);
+    const { status } = await job.ready();
+    await waitForNewProgress(reader, before, job.name);
+    await expect(job.apply({ ...spec, jobName: "other" })).rejects.toThrow("jobName cannot");
+
+    const twin = jobNamed("twin");
+    await twin.apply(spec);
+    await twin.waitForReason("NameInUse");
+    await twin.remove();
+
+    await cluster.kubectl("delete", "jetjob", job.name);
+    await job.apply({ jar });
+    await job.waitForReason("LedgerNameTaken");
+    await cluster.kubectl("delete", "jetjob", job.name);
+    await job.apply(spec);
+    expect((await job.ready()).status?.jobId).toBe(status?.jobId);
+    await cluster.waitFor("its name", (now) => now.status?.jobs?.some(({ name }) => name === sample.name) === true);
+    await job.remove();
+  });
+
   test("reports StateLost for a job that was canceled by hand, and starts it again only with startFrom", async () => {
     const job = await deploy("canceled");
     await cancelJob(clusterHost, target, job.name);

@@ -1,5 +1,6 @@
 /** Implements `kubectl jet backup restore` with `--map` or `--job`, which leaves the cluster running. */
 
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { V1Job } from "@kubernetes/client-node";
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
@@ -37,7 +38,7 @@ import { findCopies } from "../../backup/run-backup-listing-job.ts";
 import type { Invocation } from "../../command-definition.ts";
 import { Refused } from "../../errors.ts";
 import { namespacedName, readCluster } from "../../fetch-clusters.ts";
-import { readJetJob } from "../../jetjob/fetch-jet-jobs.ts";
+import { listJetJobsOf, readJetJob } from "../../jetjob/fetch-jet-jobs.ts";
 import { formatJson } from "../../terminal-output-formatting.ts";
 
 type Call = Omit<Invocation, "optionValues">;
@@ -49,11 +50,12 @@ interface PartContext {
   readonly show: ShowProgress;
 }
 
-export async function restorePart(call: Call, part: RestoredPart, source: BackupSource): Promise<number> {
+export async function restorePart(call: Call, requested: RestoredPart, source: BackupSource): Promise<number> {
   const [word = "", id = ""] = call.positionals;
   const session = call.connect();
   const show = createProgressPrinter(call.terminal);
   const cluster = withSourceBucket(await readCluster(session, word), source);
+  const part = await withJetJobNames(session, cluster, requested);
   const context = { session, cluster, part, show };
   const interrupted = await reportEarlierRestore(context);
   requireRunning(session, cluster, part);
@@ -84,12 +86,20 @@ export async function restorePart(call: Call, part: RestoredPart, source: Backup
     const backUp = session.plugin(`backup create ${cluster.metadata.name} -n ${cluster.metadata.namespace}`);
     show(`When you have checked the map, make a backup, so that a recovery does not undo this restore: ${backUp}`);
   }
-  if (part.kind === "job" && (source.otherBucket || part.as !== part.name))
+  if (part.kind === "job" && (source.otherBucket || requested.as !== requested.name))
     show(
       "While the original job runs, give the copy's sinks another broker or database, because the state names the original's transactions.",
     );
   await call.terminal.print(await formatResult(call, context, copy, outcome.entries));
   return 0;
+}
+
+/** Either name of a JetJob with `spec.jobName` selects its job. Its snapshots have the JetJob's name. */
+async function withJetJobNames(session: Session, cluster: JetCluster, part: RestoredPart): Promise<RestoredPart> {
+  const jetJobs = part.kind === "job" ? await listJetJobsOf(session, cluster) : [];
+  const jetJob =
+    jetJobs.find((each) => jobNameOf(each) === part.name) ?? jetJobs.find(({ metadata }) => metadata.name === part.name);
+  return jetJob ? { ...part, name: jobNameOf(jetJob), as: part.as === part.name ? jetJob.metadata.name : part.as } : part;
 }
 
 /** The Job of an interrupted restore protects its backup, so it is deleted only at the last moment. */

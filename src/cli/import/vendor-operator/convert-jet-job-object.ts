@@ -36,13 +36,15 @@ export function importJetJobObject(job: SourceObject, target: JobTarget, parent:
   fields.move("mainClass", "jar.mainClass");
   fields.move("parameters", "jar.arguments", (values) => [values].flat().map(String));
   fields.move("state", "suspend", (state) => state === "Suspended");
-  fields.handle("name", (key) => draft.note("dropped", key, `the job has the name of the JetJob, ${job.name}`));
+  fields.handle("name", (key, name) => {
+    if (name !== job.name) draft.move(key, "jobName", name);
+  });
   fields.warnAboutRest("See kubectl explain jetjobs.jet-operator.io");
   checkJob(job, draft);
   draft.note(
     "warning",
     job.source,
-    "starts without the state of the old job, and needs spec.jobs.allowJetJobs in its JetCluster",
+    "needs spec.jobs.allowJetJobs in its JetCluster, and continues with the old job's state only if that cluster is copied with spec.restoreFrom.cluster",
   );
   parent.notes.push(...draft.notes);
   return { apiVersion: jetJobKind.apiVersion, kind: jetJobKind.kind, metadata: { name: job.name }, spec: draft.spec };

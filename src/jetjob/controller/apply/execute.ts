@@ -1,8 +1,9 @@
 /** Executes one effect of the JetJob planner. */
 
+import { writeStamp } from "./publish-stamp.ts";
 import { fieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
-import { jetJobResource, jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { jobNameOf, jetJobResource, jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
 import type { Answer } from "../../../engine/known-or-unknown.ts";
 import type { JsonPatchOperation } from "../../../kube/client/client.ts";
@@ -27,9 +28,7 @@ export async function execute(context: EffectContext, effect: JobEffect): Promis
     case "AddFinalizer":
       return patchJetJob(context, addFinalizerPatch(jetJob, jobFinalizer));
     case "RemoveFinalizer":
-      if (effect.removesStamp) {
-        requireConfirmation(await deployer.writeStamp(commandTarget(context), jetJob.metadata.name, undefined, signal));
-      }
+      if (effect.removesStamp) requireConfirmation(await writeStamp(context, commandTarget(context), undefined));
       for (const { attempt } of context.observation.helpers) await discardReport(context, attempt);
       await removeJarsOfDeletedJob(context);
       return patchJetJob(context, removeFinalizerPatch(jetJob, jobFinalizer));
@@ -80,14 +79,11 @@ function commandTarget({ deps, target }: EffectContext): MemberTarget {
 
 /** The agent reads these requests from the stamp when the job starts, so the job must not start with an older one. */
 async function sendKafkaRequests(context: EffectContext, written: JobLedger | undefined): Promise<void> {
-  const { deps, state, observation, signal } = context;
+  const { state, observation } = context;
   const ledger = written ?? (observation.ledger.kind === "ledger" ? observation.ledger.ledger : undefined);
   if (!ledger?.kafka) return;
   state.stampHash = undefined;
-  const { name } = observation.jetJob.metadata;
-  requireConfirmation(
-    await deps.engine.deployer.writeStamp(commandTarget(context), name, formatJobStamp(ledger), signal),
-  );
+  requireConfirmation(await writeStamp(context, commandTarget(context), formatJobStamp(ledger)));
 }
 
 function requireConfirmation(answer: Answer<unknown>): void {
@@ -105,7 +101,7 @@ async function submit(context: EffectContext, effect: Extract<JobEffect, { kind:
   const { sql, config } = effect.ledger.programs[revision.hash] ?? {};
   const { guarantee, snapshotIntervalMillis } = effect.preparation;
   const settings = { guarantee, snapshotIntervalMillis, splitBrainProtection: config?.splitBrainProtection ?? true };
-  const { name } = observation.jetJob.metadata;
+  const name = jobNameOf(observation.jetJob);
   const answer = sql
     ? await deployer.submitSql(
         commandTarget(context),

@@ -1,3 +1,5 @@
+import { type Answer } from "../../../engine/known-or-unknown.ts";
+import { type MemberTarget } from "../../../engine/jobs/client.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import { formatJobStamp } from "../../core/ledger/job-stamp.ts";
@@ -13,7 +15,7 @@ import type { EffectContext } from "./write-children.ts";
  * @param executed The step that this reconcile has completed.
  */
 export async function publishStamp(context: EffectContext, executed: JobStep): Promise<void> {
-  const { deps, state, observation, target, signal } = context;
+  const { deps, state, observation, target } = context;
   const { jetJob, cluster, engine, ledger: reading } = observation;
   const { name, deletionTimestamp } = jetJob.metadata;
   if (deletionTimestamp !== undefined && deletionPolicyInEffect(observation) === "Cancel") return;
@@ -25,7 +27,18 @@ export async function publishStamp(context: EffectContext, executed: JobStep): P
   const stamp = formatJobStamp(ledger);
   const hash = contentHash([stamp, engine.clusterId, cluster?.members]);
   if (state.stampHash === hash || !deps.isLeader()) return;
-  const answer = await deps.engine.deployer.writeStamp(target, name, stamp, signal);
+  const answer = await writeStamp(context, target, stamp);
   state.stampHash = answer.known ? hash : undefined;
   if (!answer.known) deps.logger?.warn("the stamp of a JetJob was not written", { name, reason: answer.reason });
+}
+
+/** The agent and the launcher know only a job's name, so a JetJob with `spec.jobName` has a second stamp under that. */
+export async function writeStamp(
+  { deps, observation: { jetJob }, signal }: EffectContext,
+  target: MemberTarget,
+  stamp: string | undefined,
+): Promise<Answer<unknown>> {
+  const write = (key: string) => deps.engine.deployer.writeStamp(target, key, stamp, signal);
+  const answer = await write(jetJob.metadata.name);
+  return answer.known && jetJob.spec.jobName !== undefined ? write(`job:${jetJob.spec.jobName}`) : answer;
 }

@@ -1,5 +1,6 @@
 /** Builds the observation of a JetJob from the caches, the API server and the members. */
 
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { V1ConfigMap, V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
@@ -103,7 +104,7 @@ async function observeCluster(
       targets,
       size: isBusy ? undefined : cached.size,
       workingSize: isBusy ? undefined : workingSize(cached),
-      jobName: jetJob.metadata.name,
+      jobName: jobNameOf(jetJob),
       maxAgeMillis: depth === "BeforeEffect" || state.needsNewJobList ? 0 : sharedListMillis,
       // Each status write of a busy cluster reconciles all its JetJobs, which need the details only for their status.
       maxDetailsAgeMillis: isBusy && depth === "Routine" ? sharedListMillis : 0,
@@ -130,6 +131,14 @@ function clusterFacts(
   const { metadata, spec, status } = jetCluster;
   const age = ({ metadata: { creationTimestamp, name } }: JetJob) => `${creationTimestamp} ${name}`;
   const others = jetJobsOfCluster(caches.jetJobs, metadata.namespace, metadata.name);
+  const rival =
+    jetJob.status?.jobId === undefined &&
+    others.find(
+      (other) =>
+        other.metadata.uid !== jetJob.metadata.uid &&
+        jobNameOf(other) === jobNameOf(jetJob) &&
+        (other.status?.jobId !== undefined || age(other) < age(jetJob)),
+    );
   const doubts = (status?.jobs ?? []).flatMap(({ id, snapshot }) =>
     snapshot?.state === "Incomplete" || snapshot?.state === "Unchecked" ? [[id, snapshot.state] as const] : [],
   );
@@ -142,6 +151,7 @@ function clusterFacts(
     settleMillis: spec.splitBrain.settleSeconds * 1_000,
     hasOperatorImage: settings.archiveImage !== undefined,
     olderJetJobs: others.filter((other) => age(other) < age(jetJob)).length,
+    ...(rival && { nameHolder: rival.metadata.name }),
     doubtfulSnapshots: Object.fromEntries(doubts),
     backupFoundDamage: status?.lastBackupFailure?.reason === "SnapshotIncomplete",
     lacksJobClassesPatch: status?.members?.some((member) => member.lacksJobClassesPatch) === true,

@@ -1,5 +1,6 @@
 /** Builds the command that runs the launcher in the engine's image. `Options.java` reads its arguments. */
 
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { isTestedVersion } from "../../../api/common/tested-versions.ts";
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { at } from "../../../hazelcast/config-tree.ts";
@@ -79,7 +80,7 @@ export function launcherArguments(
     port: port.member,
     "cluster-name": clusterName,
     ...serializationOptions(cluster),
-    name: job.metadata.name,
+    name: jobNameOf(job),
     key: stagingKey(job, attempt),
     held: isStandby,
     guarantee: processingGuarantee && guaranteeName[processingGuarantee],
@@ -120,6 +121,7 @@ function jarOptions({ job, cluster }: HelperContext, jar: NonNullable<Program["j
       ? `key ${configMap.key} of ConfigMap ${configMap.name}`
       : (path ?? upload ?? `spec.jar.${jar.s3 ? "s3" : "url"}`),
     upload,
+    "upload-of": upload && job.metadata.name,
     sha256: jar.sha256?.toLowerCase(),
     "main-class": jar.mainClass,
     "main-seconds": Math.min(maxMainSeconds, job.spec.upgrade.progressDeadlineSeconds),

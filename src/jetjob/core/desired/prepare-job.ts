@@ -1,6 +1,6 @@
 import type { V1Container, V1EnvVar, V1Job } from "@kubernetes/client-node";
 import { operatorNamePrefix } from "../../../api/jetcluster/labels-annotations-and-names.ts";
-import {
+import { jobNameOf,
   dryRunJobName,
   type HelperTask,
   helperContainerName,
@@ -36,7 +36,7 @@ export function forceJob(context: HelperContext, { task, jobId, snapshotId = -1 
     ...launcherArguments(context, { task: "prepare", ...withoutProgram }),
     `--force-job=${jobId}`,
     `--force-snapshot=${snapshotId}`,
-    `--force-as=${dryRunJobName(context.job.metadata.name)}`,
+    withoutExpansion(`--force-as=${dryRunJobName(jobNameOf(context.job))}`),
   ]);
 }
 

@@ -6,7 +6,7 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
-import { jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { jobNameOf, jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { snapshotAnnotation } from "../../../api/jetjob/snapshot-request.ts";
 import { describeClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../lib/millis.ts";
@@ -92,7 +92,7 @@ function assumeEngine(inputs: JobForecastInputs, ledger: JobLedger, stored: JobL
   const isLost = live?.status?.blockedBy?.some(({ check }) => check === "StateLost") ?? false;
   const ownIds = [stored.job, ...(stored.history ?? [])].map((job) => job?.id);
   const other = cluster?.status?.jobs?.find(
-    ({ id, name, status }) => name === jetJob.metadata.name && !ownIds.includes(id) && status !== "VANISHED",
+    ({ id, name, status }) => name === jobNameOf(jetJob) && !ownIds.includes(id) && status !== "VANISHED",
   );
   const own = ledger.job && !ledger.job.completed && !isLost ? ledger.job : undefined;
   const active = own ?? (mustFinishFirst(stored) ? undefined : other);

@@ -14,6 +14,7 @@ const revision = revisionSchema.omit({ pinnedImage: true });
 
 const stampSchema = ledgerSchema
   .pick({
+    jobName: true,
     lastRevision: true,
     rejected: true,
     usedStartFrom: true,

@@ -155,6 +155,8 @@ export const ledgerSchema = z.object({
   lastRevision: z.int().min(0),
   /** Set with `deletionPolicy: Retain` to the cluster's name. The ConfigMap then has no owner, and outlives the JetJob. */
   retainedIn: z.string().optional(),
+  /** `spec.jobName`, which the next JetJob of this name must repeat. */
+  jobName: z.string().optional(),
   /** The hash of the restart annotation, and the last revision that had begun when the annotation got that value. */
   restart: z.object({ seen: z.string().optional(), afterRevision: z.int().optional() }).optional(),
   /** The exported snapshots that the user has named. Unlike `copies`, they never expire. */
@@ -245,7 +247,7 @@ export type JobLedgerReading =
   /** The ledger was written by a newer operator, so no decision may be based on it. */
   | { readonly kind: "tooNew"; readonly version: number }
   /** The ConfigMap of that name belongs to another owner, such as an earlier JetJob or a job in another cluster. */
-  | { readonly kind: "foreign"; readonly retainedIn?: string };
+  | { readonly kind: "foreign"; readonly retainedIn?: string; readonly jobName?: string };
 
 const anyLedgerSchema = z.object({ v: z.int() });
 

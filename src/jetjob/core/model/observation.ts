@@ -54,6 +54,8 @@ export interface ClusterFacts extends ClusterForJobs {
   readonly hasOperatorImage: boolean;
   /** The number of the cluster's JetJobs that are older than this one. */
   readonly olderJetJobs: number;
+  /** Another JetJob that has the first claim to this one's job name. */
+  readonly nameHolder?: string;
   /** The IDs of the jobs with large state whose snapshots are not known to be complete. */
   readonly doubtfulSnapshots: Readonly<Record<string, "Incomplete" | "Unchecked">>;
   /** Set while backups fail because the snapshot of some job lacks entries. */

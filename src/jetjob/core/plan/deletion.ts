@@ -1,4 +1,4 @@
-import { jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { jobNameOf, jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { hasUsedCluster, isJobOf, type JobLedger, knowsJob } from "../ledger/ledger.ts";
 import { deletionPolicyInEffect } from "../model/deletion-policy.ts";
@@ -70,7 +70,7 @@ function cancelOwnJob(context: JobContext): JobStep | undefined {
 function deleteCopy({ ledger, engine, helpers, cluster, jetJob }: JobContext): JobStep | undefined {
   const copying = helpers.find(({ task, succeeded }) => task === "copy" && !succeeded);
   if (copying) return awaitCopyPodTermination(copying);
-  const carriedOver = cluster.awaitingResubmission.filter(({ name }) => name === jetJob.metadata.name);
+  const carriedOver = cluster.awaitingResubmission.filter(({ name }) => name === jobNameOf(jetJob));
   const copies = [...(ledger.copies ?? []), ...carriedOver].map((copy) => copy.name);
   const own = [...copies, ...(ledger.namedSnapshots ?? []), ledger.snapshotRequest?.copy?.snapshot];
   const name = engine.snapshots?.find((snapshot) => own.includes(snapshot));

@@ -3,6 +3,7 @@
  * brings the job back.
  */
 
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { namedSnapshot } from "../../../api/jetjob/snapshot-request.ts";
 import { isDamagedSnapshotMessage } from "../../../hazelcast/job-status.ts";
 import { restoreJobCommand } from "../../../jetcluster/core/messages/kubectl-commands.ts";
@@ -70,7 +71,7 @@ export function findLoss(context: JobContext): JobBlocker | undefined {
   const { jetJob, ledger, cluster } = context;
   const needed = "the job's state, or your decision where to start";
   // The cluster knows of no loss if a user has canceled the job, and its next backup may displace the copy.
-  const isCopyKept = cluster.restoreOffer || cluster.repairSource?.jetJobs.includes(jetJob.metadata.name);
+  const isCopyKept = cluster.restoreOffer || cluster.repairSource?.jetJobs.includes(jobNameOf(jetJob));
   const repair = isCopyKept && repairFromCopy(context);
   if (repair) return { check: "StateLost", observed, needed, ...repair };
   const isRestoreUseless = cluster.copyForRepair && !findRepairSource(context);
@@ -155,7 +156,7 @@ function describeLoss(context: JobContext): string | undefined {
  */
 function recordCarriedOverState(context: JobContext): JobStep | undefined {
   const { ledger, cluster, engine, jetJob } = context;
-  const { name } = jetJob.metadata;
+  const name = jobNameOf(jetJob);
   const awaited = cluster.awaitingResubmission.find((job) => job.name === name);
   const pending = pendingSubmission(context);
   const previous = pending ?? ledger.job;
@@ -209,7 +210,7 @@ function stateOfStableRevision({ rollout, stable }: JobLedger, startedFrom: stri
 /** Handles carried-over state for which the ledger has no job. */
 function takeOverSnapshot(context: JobContext): JobStep | undefined {
   const { ledger, jetJob, engine } = context;
-  const { name } = jetJob.metadata;
+  const name = jobNameOf(jetJob);
   const { saved } = ledger;
   const hasOwnState =
     saved &&
@@ -227,7 +228,7 @@ function takeOverSnapshot(context: JobContext): JobStep | undefined {
 
 function savedIn(context: JobContext, snapshot: string | undefined): Partial<JobLedger> {
   const copies = withoutUnfinishedCopy(context) ?? [];
-  const name = context.jetJob.metadata.name;
+  const name = jobNameOf(context.jetJob);
   const withCarriedOver = [...copies.filter((copy) => copy.name !== name), { name, at: timeOf(context) }];
   return { job: undefined, sent: undefined, copies: snapshot === name ? withCarriedOver : copies };
 }

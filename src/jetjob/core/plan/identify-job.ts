@@ -102,3 +102,13 @@ export function nameInUse({ jetJob, active }: JobContext, what: string): JobBloc
     command: patchJobCommand(jetJob, { adopt: true, ...(wouldDropState && { upgrade: { mode: "KeepState" } }) }),
   };
 }
+
+/** The JetJob would start empty beside the job that its predecessor has left. */
+export function otherJobName(earlier: string): JobBlocker {
+  return {
+    check: "LedgerNameTaken",
+    observed: `an earlier JetJob of this name has left its state in the job "${earlier}"`,
+    needed: "the same job name as that JetJob had",
+    remedy: `delete this JetJob, and create it with spec.jobName "${earlier}"; if the two are unrelated, use another metadata.name`,
+  };
+}

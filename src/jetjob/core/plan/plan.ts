@@ -10,7 +10,7 @@ import { recordStartFromDecision } from "./checks/start-from-is-new.ts";
 import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up.ts";
 import { planDeletion } from "./deletion.ts";
 import { findLoss, handleMissingJob, hasNewStartFrom, planAfterFailedStart } from "./handle-missing-job.ts";
-import { identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
+import { otherJobName, identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
 import { beginSeek, recordSeekResult, recordSkippedRecords } from "./kafka-requests.ts";
 import { handleSnapshotRequest } from "./named-snapshots.ts";
 import { recognizeStampedJob } from "./recognize-job.ts";
@@ -189,6 +189,7 @@ function ledgerUsable({ ledger, jetJob }: JobObservation): JobBlocker | undefine
     };
   }
   if (ledger.kind !== "foreign") return undefined;
+  if (ledger.jobName !== undefined) return otherJobName(ledger.jobName);
   if (ledger.retainedIn !== undefined) {
     return {
       check: "LedgerNameTaken",

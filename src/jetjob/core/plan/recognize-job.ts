@@ -1,19 +1,22 @@
 /** Continues from the stamp in the cluster when it knows more than the ledger, as it does for a recreated JetJob. */
 
-import { isSnapshotCopyOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { jobNameOf, isSnapshotCopyOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { labelOfSnapshot } from "../../../api/jetjob/snapshot-request.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
 import { hasUsedCluster, type JobLedger, knowsJob } from "../ledger/ledger.ts";
 import type { JobContext } from "../model/job-context.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
 import { withDoubtfulStartFrom } from "./checks/start-from-is-new.ts";
-import { owning } from "./identify-job.ts";
-import { type JobStep, normal, record } from "./step/step.ts";
+import { otherJobName, owning } from "./identify-job.ts";
+import { waitFor, type JobStep, normal, record } from "./step/step.ts";
 
 export function recognizeStampedJob(context: JobContext): JobStep | undefined {
   const { ledger, active, engine } = context;
   const { stamp } = engine;
   if (!stamp) return undefined;
+  const stampedName = stamp.jobName ?? context.jetJob.metadata.name;
+  if (stampedName !== jobNameOf(context.jetJob))
+    return hasUsedCluster(ledger) ? undefined : waitFor(otherJobName(stampedName));
   const knowsMore = active
     ? knowsJob(stamp, active) && !knowsJob(ledger, active)
     : !hasUsedCluster(ledger) && hasUsedCluster(stamp) && hasLeftState(context, stamp);
@@ -33,7 +36,7 @@ function hasLeftState({ jetJob, cluster, engine }: JobContext, { job, saved, cop
   const snapshots = [saved?.snapshot, ...copies.map(({ name }) => name)];
   return (
     job?.completed === true ||
-    cluster.awaitingResubmission.some(({ name }) => name === jetJob.metadata.name) ||
+    cluster.awaitingResubmission.some(({ name }) => name === jobNameOf(jetJob)) ||
     (engine.snapshots ?? []).some((name) => snapshots.includes(name))
   );
 }
@@ -57,7 +60,7 @@ function withStamp(context: JobContext, stamp: JobStamp): JobLedger {
 }
 
 /** The JetJob deletes its copies in the end, so it takes over none that another JetJob or a user has named. */
-function mergedCopies({ ledger, jetJob: { metadata } }: JobContext, { copies = [] }: JobStamp): JobLedger["copies"] {
-  const stamped = copies.filter(({ name }) => name === metadata.name || isSnapshotCopyOf(metadata.name, name));
+function mergedCopies({ ledger, jetJob }: JobContext, { copies = [] }: JobStamp): JobLedger["copies"] {
+  const stamped = copies.filter(({ name }) => name === jobNameOf(jetJob) || isSnapshotCopyOf(jetJob.metadata.name, name));
   return [...(ledger.copies ?? []).filter(({ name }) => !stamped.some((copy) => copy.name === name)), ...stamped];
 }

@@ -3,6 +3,7 @@
  * that ledger, and continues as it would after a restart of the operator.
  */
 
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { hasUsedCluster, type JobLedger, knowsJob } from "../ledger/ledger.ts";
 import type { DeletionPolicy } from "../model/deletion-policy.ts";
 import type { JobContext, RolloutContext } from "../model/job-context.ts";
@@ -57,7 +58,7 @@ export function retainState(context: JobContext): JobStep {
 export function retainInStoppedCluster(observation: JobObservation, ledger: JobLedger): JobStep | undefined {
   const { jetJob, cluster } = observation;
   if (cluster?.unavailable?.kind !== "Stopped" || cluster.restartsJobsByItself) return undefined;
-  const isCarriedOver = cluster.awaitingResubmission.some(({ name }) => name === jetJob.metadata.name);
+  const isCarriedOver = cluster.awaitingResubmission.some(({ name }) => name === jobNameOf(jetJob));
   if (ledger.sent || isCarriedOver) return undefined;
   const release = act({ kind: "RemoveFinalizer" }, keptMessage(observation), normal("Retained"));
   return recordDeletionPolicy({ jetJob, ledger }) ?? release;

@@ -1,5 +1,6 @@
 /** Warns about what a step can cause in a job's sources and sinks, which the operator can neither see nor repair. */
 
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { mappingsThatSkipRecords } from "../../../hazelcast/kafka/kafka-offset-reset.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { type JobContext, jobContext } from "../model/job-context.ts";
@@ -76,6 +77,6 @@ function leavesJobWithoutFinalSnapshot(
   if (effect.kind === "RemoveFinalizer") return hasFailed;
   if (effect.kind !== "WriteLedger" || effect.ledger.job?.id === ledger.job?.id) return false;
   // The job is gone. It was lost, unless a rollout has canceled it or an engine upgrade has saved it.
-  const wasSaved = cluster.awaitingResubmission.some(({ name }) => name === jetJob.metadata.name);
+  const wasSaved = cluster.awaitingResubmission.some(({ name }) => name === jobNameOf(jetJob));
   return active !== undefined || !(wasSaved || ledger.rollout?.step === "Canceling");
 }

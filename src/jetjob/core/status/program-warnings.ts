@@ -1,5 +1,6 @@
 /** Warns about what the preparation has found in a program that runs now, but can give wrong results later. */
 
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { describeLostRecords } from "../../../api/common/lost-records.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
@@ -46,7 +47,7 @@ export function lastingWarnings(spec: Acceptances, { job, programs }: JobLedger)
 /** Returns the losses of all jobs of this name that the user has not acknowledged on the cluster. */
 export function lossWarnings({ cluster, jetJob }: JobObservation): NonNullable<JetJobStatus["warnings"]> {
   return (cluster?.lostRecords ?? [])
-    .filter(({ name }) => name === jetJob.metadata.name)
+    .filter(({ name }) => name === jobNameOf(jetJob))
     .map((loss) => ({
       reason: loss.reason,
       message: truncateText(describeLostRecords("the job", loss), statusLimit.text),

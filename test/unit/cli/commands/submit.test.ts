@@ -388,11 +388,16 @@ describe("the rollout", () => {
     expect((await submit("totals.sql", sink)).errors).toContain("runs in the cluster payments");
   });
 
-  test("does not duplicate a job that the SQL shell has started", async () => {
-    expect((await submit("a.sql", `CREATE JOB Sum_1 AS ${sink}`, "--no-wait")).code).toBe(0);
+  test.each([
+    ["names the job that the SQL shell has started", [], { code: 0, printed: expect.stringContaining("jobName: Sum_1") }],
+    ["does not duplicate that job", ["--name=sum-1"], { code: 1, errors: expect.stringContaining("would run beside it") }],
+  ])("%s", async (_, earlierFlags, expected) => {
+    api.instead = () => false;
+    const script = `CREATE JOB Sum_1 AS ${sink}`;
+    expect((await submit("a.sql", script, "--no-wait", ...earlierFlags)).code).toBe(0);
     api.objects["jetclusters"] = [
       cluster("orders", { jobs: [{ id: "1", name: "Sum_1", status: "RUNNING", protected: true }] }, allowed),
     ];
-    expect((await submit("a.sql", `CREATE JOB Sum_1 AS ${sink}`)).errors).toContain("would run beside it");
+    expect(await submit("a.sql", script, "--no-wait", "-o", "yaml")).toMatchObject(expected);
   });
 });

@@ -3,6 +3,7 @@
  * status, which can lag behind. What helper pods inherit is in desired/helper-pod-settings.ts.
  */
 
+import { engineNameOf } from "./jet-job-facts.ts";
 import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
@@ -215,7 +216,7 @@ function clusterResumedJobs({ spec }: JetCluster, ledger: Ledger): string[] {
   const waiting = (jobs?.waiting ?? []).filter(
     ({ name, size }) =>
       jobLock === undefined ||
-      name !== jobLock.name ||
+      name !== engineNameOf(jobLock) ||
       spec.jobs.resume === "Manual" ||
       present < majorityOf(Math.max(quorumBase, size)),
   );

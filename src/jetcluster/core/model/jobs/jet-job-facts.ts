@@ -3,8 +3,9 @@
 import type { JetJob } from "../../../../api/jetjob/jet-job.ts";
 
 export interface JetJobFacts {
-  /** Also the name of its job in the engine. */
   readonly name: string;
+  /** `spec.jobName`. */
+  readonly jobName?: string;
   readonly uid: string;
   readonly suspend: boolean;
   readonly deleting: boolean;
@@ -30,9 +31,13 @@ export type JetJobsFacts =
    */
   | { readonly known: false; readonly loading: boolean };
 
+/** Returns the engine's name for the job of a JetJob, or of the holder of the lock. */
+export const engineNameOf = ({ name, jobName }: { readonly name: string; readonly jobName?: string | undefined }) => jobName ?? name;
+
 export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
   return {
     name: metadata.name,
+    ...(spec.jobName !== undefined && { jobName: spec.jobName }),
     uid: metadata.uid,
     suspend:
       spec.suspend || (metadata.deletionTimestamp !== undefined && (spec.deletionPolicy ?? "Retain") === "Retain"),

@@ -5,7 +5,7 @@ import { knownJobs } from "../../../../hazelcast/job-status.ts";
 import type { ClusterContext } from "../cluster-context.ts";
 import type { Observation } from "../observation.ts";
 import type { JobFacts } from "./engine-job-facts.ts";
-import type { JetJobFacts } from "./jet-job-facts.ts";
+import { engineNameOf, type JetJobFacts } from "./jet-job-facts.ts";
 import { jobById, unfinishedJobs } from "./job-status-queries.ts";
 
 /** Returns the JetJobs that may manage jobs in this cluster. The list is empty while they are unknown. */
@@ -42,7 +42,7 @@ export function isSuspendedByJetJob(observation: Observation, id: string): boole
  */
 export function isResumeLeftToJetJob(context: ClusterContext, id: string): boolean {
   const lock = context.ledger?.jobLock;
-  return isSuspendedByJetJob(context, id) || (lock !== undefined && jobById(context, id)?.name === lock.name);
+  return isSuspendedByJetJob(context, id) || (lock !== undefined && jobById(context, id)?.name === engineNameOf(lock));
 }
 
 /**
@@ -51,7 +51,7 @@ export function isResumeLeftToJetJob(context: ClusterContext, id: string): boole
  */
 export function isDryRun(observation: Observation, name: string | undefined): boolean {
   if (!name?.endsWith(dryRunJobName(""))) return false;
-  if (areJetJobsLoading(observation) || knownJetJobs(observation).some((jetJob) => name === dryRunJobName(jetJob.name)))
+  if (areJetJobsLoading(observation) || knownJetJobs(observation).some((jetJob) => name === dryRunJobName(engineNameOf(jetJob))))
     return true;
   // A dry run can outlive a JetJob that is deleted during its preparation.
   return unfinishedJobs(observation).some(
@@ -80,7 +80,7 @@ export function resubmittingJetJob(context: ClusterContext, name: string): JetJo
   const recorded = context.ledger?.resubmittedBy ?? [];
   const hasHadJob = ({ jobId, revisionJobIds }: JetJobFacts) => jobId !== undefined || revisionJobIds.length > 0;
   return knownJetJobs(context).find(
-    (jetJob) => jetJob.name === name && (hasHadJob(jetJob) || recorded.some(({ uid }) => uid === jetJob.uid)),
+    (jetJob) => engineNameOf(jetJob) === name && (hasHadJob(jetJob) || recorded.some(({ uid }) => uid === jetJob.uid)),
   );
 }
 

@@ -57,12 +57,12 @@ export function jobLockHeld(context: ClusterContext, { name }: JobLock): Blocker
 export function nextLockRequest(context: ClusterContext): JobLock | undefined {
   const { ledger } = context;
   const [oldest] = knownJetJobs(context)
-    .flatMap(({ name, uid, lockRequest }) => (lockRequest ? [{ name, uid, ...lockRequest }] : []))
+    .flatMap(({ name, jobName, uid, lockRequest }) => (lockRequest ? [{ name, jobName, uid, ...lockRequest }] : []))
     .sort((a, b) => Date.parse(a.since) - Date.parse(b.since) || (a.name < b.name ? -1 : 1));
   if (!oldest || !ledger || ledger.jobLock || context.deleting) return undefined;
   const isAvailable = isLedgerIdle(ledger) && !ledger.stopped && describeUnresolvedLoss(ledger) === undefined;
   return isAvailable && canReplaceJobs(context)
-    ? { name: oldest.name, uid: oldest.uid, token: oldest.token }
+    ? { name: oldest.name, uid: oldest.uid, token: oldest.token, ...(oldest.jobName !== undefined && { jobName: oldest.jobName }) }
     : undefined;
 }
 

@@ -1,5 +1,6 @@
 /** Describes the repair of a loss that has affected only jobs. Each JetJob's own status has its complete command. */
 
+import { engineNameOf } from "../../model/jobs/jet-job-facts.ts";
 import { knownJobs, showsLostJobData } from "../../../../hazelcast/job-status.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
@@ -42,7 +43,7 @@ function affectedJobs(context: ClusterContext): string[] {
 
 function restoreSteps(context: ClusterContext, copy: Archive, names: readonly string[]): string[] {
   const { metadata, spec } = context.cluster;
-  const managed = names.filter((name) => knownJetJobs(context).some((jetJob) => jetJob.name === name));
+  const managed = names.filter((name) => knownJetJobs(context).some((jetJob) => engineNameOf(jetJob) === name));
   const others = names.filter((name) => !managed.includes(name));
   const restore = (some: readonly string[]) => {
     // Any text can be a job's name, so only a plain one becomes part of a command.

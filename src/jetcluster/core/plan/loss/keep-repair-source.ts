@@ -3,6 +3,7 @@
  * job, so the last good copy is exempt from retention until the job runs again and a newer copy has it.
  */
 
+import { engineNameOf } from "../../model/jobs/jet-job-facts.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { knownJobs } from "../../../../hazelcast/job-status.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
@@ -47,7 +48,7 @@ function jetJobsWithout(context: LedgerContext, isIntact: (job: JobFacts) => boo
   const intact = knownJobs(context.jobs).filter(isIntact);
   return knownJetJobs(context)
     .filter(({ jobId }) => !intact.some(({ id }) => id === jobId))
-    .map(({ name }) => name);
+    .map(engineNameOf);
 }
 
 /** A suspended job does not count, because the engine checks a snapshot only when it starts the job. */

@@ -1,3 +1,4 @@
+import { engineNameOf } from "../../model/jobs/jet-job-facts.ts";
 import { describeLostRecords } from "../../../../api/common/lost-records.ts";
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { mayAcknowledgeRecords } from "../../ledger/ledger.ts";
@@ -195,7 +196,7 @@ function statusProblem(job: JobFacts, context: ClusterContext): JobProblem | und
 }
 
 function unmanagedRemedy({ id, name }: JobFacts, context: ClusterContext): string {
-  if (!context.jetJobs?.known || knownJetJobs(context).some((jetJob) => jetJob.name === name)) return "";
+  if (!context.jetJobs?.known || knownJetJobs(context).some((jetJob) => engineNameOf(jetJob) === name)) return "";
   return isRetainedJob(context, id)
     ? ". Its JetJob was deleted. Apply that again, or discard the job with kubectl jet retained delete; " +
         `see kubectl jet retained list -n ${context.cluster.metadata.namespace}`

@@ -1,5 +1,6 @@
 /** The gates on the JetJob's cluster. Nothing is submitted, resumed, copied or canceled while one of them fails. */
 
+import { jobNameOf } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JobBlockReason } from "../../../../api/reasons/job-reasons.ts";
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
@@ -22,6 +23,14 @@ export function clusterAcceptsJobs({ jetJob, cluster }: Observed): JobBlocker | 
       needed: "a JetCluster of that name in the JetJob's namespace",
       remedy: "create the JetCluster, or create the JetJob again with the name of an existing one",
       command: `kubectl get jetclusters -n ${namespace}`,
+    };
+  }
+  if (cluster.nameHolder !== undefined) {
+    return {
+      check: "NameInUse",
+      observed: `the JetJob ${cluster.nameHolder} already manages the job "${jobNameOf(jetJob)}"`,
+      needed: "a job name that no other JetJob of the cluster has",
+      remedy: "delete this JetJob, and create it with another spec.jobName",
     };
   }
   if (cluster.allowsJetJobs) return undefined;

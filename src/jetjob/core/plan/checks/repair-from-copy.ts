@@ -1,5 +1,6 @@
 /** Offers to restore only this job from the cluster's last good copy, which leaves the maps and the other jobs alone. */
 
+import { jobNameOf } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { namedSnapshot } from "../../../../api/jetjob/snapshot-request.ts";
 import { showsLostJobData } from "../../../../hazelcast/job-status.ts";
 import { restoreJobCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
@@ -10,7 +11,7 @@ import type { JobBlocker } from "../step/step.ts";
 
 /** Returns the copy that has this job's state, if the cluster has lost nothing but job state. */
 export function findRepairSource({ jetJob, ledger, cluster }: JobContext) {
-  const { name } = jetJob.metadata;
+  const name = jobNameOf(jetJob);
   const { repairSource, copyForRepair } = cluster;
   if (ledger.job?.revision.takesSnapshots === false) return undefined;
   if (repairSource?.jetJobs.includes(name)) return repairSource;

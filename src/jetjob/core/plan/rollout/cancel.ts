@@ -1,3 +1,4 @@
+import { jobNameOf } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import type { JobLedger } from "../../ledger/ledger.ts";
 import type { RolloutContext } from "../../model/job-context.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
@@ -42,7 +43,7 @@ function savedState({ ledger, rollout: { kind, start, copied } }: RolloutContext
  * upgrade would take it for the state of a job that has no snapshot of its own.
  */
 function withoutCarriedOverSnapshot({ ledger, jetJob, rollout }: RolloutContext, saved: string | undefined) {
-  const { name } = jetJob.metadata;
+  const name = jobNameOf(jetJob);
   const isNeeded = saved === name || (rollout.start.kind === "Snapshot" && rollout.start.name === name);
   return ledger.copies?.map((copy) => (copy.name === name && !isNeeded ? { ...copy, discarded: true as const } : copy));
 }

@@ -39,6 +39,13 @@ async function restore(finish: () => unknown, ...options: string[]) {
   return { ...result, job, pod, task: args && parsePartialTask(args) };
 }
 
+test.each(["fraud", "Fraud Scores"])("finds the job of a JetJob with spec.jobName as %s", async (name) => {
+  const spec = { cluster: "orders", jobName: "Fraud Scores" };
+  api.objects["jetjobs"] = [{ metadata: { name: "fraud", namespace: "shop" }, spec } as never];
+  const { task } = await restore(succeeds, `--job=${name}`);
+  expect(task).toMatchObject({ name: "Fraud Scores", target: "fraud.backup-3-3333333333333333" });
+});
+
 test("restores a map with any name, without changing the JetCluster", async () => {
   const name = "--a $$(HOME) s3://b";
   const result = await restore(succeeds, `--map=${name}`, "--as=copy", "--replace");
@@ -247,7 +254,7 @@ describe("before a loss is acknowledged", () => {
     installLoss();
     const command = 'kubectl jet backup restore … {"snapshot":"fraud.backup-3-3333333333333333","token":"repair-2"}';
     api.objects["jetjobs"] = [
-      { metadata: { name: "fraud", namespace: "shop" }, status: { blockedBy: [{ command }] } } as never,
+      { metadata: { name: "fraud", namespace: "shop" }, spec: { cluster: "orders" }, status: { blockedBy: [{ command }] } } as never,
     ];
     expect((await restore(succeeds, "--job=fraud")).printed).toContain("token: repair-2");
   });
