@@ -1,3 +1,5 @@
+import { rollback } from "./commands/job/rollback.ts";
+import { cancel } from "./commands/job/cancel.ts";
 import { accept } from "./commands/accept.ts";
 import { backupCreate } from "./commands/backup/create.ts";
 import { backupList } from "./commands/backup/list.ts";
@@ -11,9 +13,9 @@ import { logs } from "./commands/logs.ts";
 import { plan } from "./commands/plan.ts";
 import { report } from "./commands/report.ts";
 import { restart } from "./commands/restart.ts";
-import { retainedDelete, retainedList } from "./commands/retained.ts";
-import { seek } from "./commands/seek.ts";
-import { snapshot } from "./commands/snapshot.ts";
+import { retainedDelete, retainedList } from "./commands/job/retained.ts";
+import { seek } from "./commands/job/seek.ts";
+import { snapshot } from "./commands/job/snapshot.ts";
 import { maps, sql } from "./commands/sql.ts";
 import { start } from "./commands/start.ts";
 import { status } from "./commands/status.ts";
@@ -25,7 +27,7 @@ import { why } from "./commands/why.ts";
 /** All commands, under the headings and in the order of the help. */
 export const commandsByHeading = {
   Inspecting: [status, why, jobs, logs, dashboard, check, report],
-  "Deploying and operating": [plan, submit, stop, start, restart, seek, accept],
+  "Deploying and operating": [plan, submit, stop, start, restart, rollback, seek, cancel, accept],
   "Backups and job state": [backupCreate, backupList, backupRestore, snapshot, retainedList, retainedDelete],
   "Querying data": [sql, maps],
   "Setting up": [importCommand, updateDefaults, completion],

@@ -49,9 +49,13 @@ export function parsePart(values: Values): RestoredPart | undefined {
     throw new UsageError(
       `invalid map "${as}": names that begin with __ or hz: belong to Hazelcast; set another with --as`,
     );
+  return { kind, name, as, flags: mapFlags.filter((flag) => values[flag]).map((flag) => `--${flag}`) };
+}
+
+/** @throws UsageError */
+export function requireSnapshotName({ kind, as }: RestoredPart): void {
   if (kind === "job" && !/^[!-~]{1,200}$/.test(as))
     throw new UsageError(
       `a snapshot cannot be named after "${as}"; set --as to at most 200 ASCII characters without spaces`,
     );
-  return { kind, name, as, flags: mapFlags.filter((flag) => values[flag]).map((flag) => `--${flag}`) };
 }

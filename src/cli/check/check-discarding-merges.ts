@@ -16,13 +16,15 @@ import { formatCount } from "../../lib/format-numbers.ts";
 
 const failingWritesProperty = "hazelcast.operation.fail.on.indeterminate.state";
 
+type Cluster = Pick<JetCluster, "spec" | "status">;
+
 /** The largest size that the cluster can have without an edit, and the field that determines it. */
 interface Size {
   readonly field: string;
   readonly members: number;
 }
 
-export function discardingMergeProblems(cluster: JetCluster): string[] {
+export function discardingMergeProblems(cluster: Cluster): string[] {
   const { spec } = cluster;
   const structures = discardingStructures(spec.config?.hazelcast);
   if (structures.length === 0) return [];
@@ -40,7 +42,7 @@ export function discardingMergeProblems(cluster: JetCluster): string[] {
   ];
 }
 
-function largestSize({ spec: { replicas, autoscaling }, status }: JetCluster): Size {
+function largestSize({ spec: { replicas, autoscaling }, status }: Cluster): Size {
   return [
     { field: "spec.replicas", members: replicas },
     { field: "spec.autoscaling.maxReplicas", members: autoscaling?.mode === "Automatic" ? autoscaling.maxReplicas : 0 },
@@ -58,7 +60,7 @@ function tooFewBackups(spec: JetClusterSpec, path: Path, { field, members }: Siz
   return `${backups.text}. Set it to at least ${members - 1}, because ${field} is ${members} and each member needs a copy.${note}`;
 }
 
-function tooFewZones({ spec, status }: JetCluster, { field, members }: Size): string | false {
+function tooFewZones({ spec, status }: Cluster, { field, members }: Size): string | false {
   const zones = new Set(status?.members?.flatMap(({ zone }) => zone ?? [])).size;
   if (!spec.zoneAware || zones === 0 || zones >= members) return false;
   return (

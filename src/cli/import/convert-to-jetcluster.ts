@@ -7,7 +7,7 @@ import { useCommunityVersion } from "./community-versions.ts";
 import { describesMembers, importChartValues } from "./convert-chart-values.ts";
 import { importHazelcast, importHazelcastJet } from "./convert-hazelcast-yaml.ts";
 import { Draft, type Note } from "./draft-spec-with-notes.ts";
-import { noteChangedDefaults, noteRemainingSteps } from "./note-unset-fields.ts";
+import { noteChangedDefaults, noteRemainingSteps, noteRiskySettings } from "./note-unset-fields.ts";
 import { checkSpec } from "./validate-spec-against-crd.ts";
 import { importHazelcastObject } from "./vendor-operator/convert-hazelcast-object.ts";
 import { importJetJobObject } from "./vendor-operator/convert-jet-job-object.ts";
@@ -98,6 +98,7 @@ function importCluster(sources: Sources, { name, version, licenseSecret }: Impor
   }
   noteChangedDefaults(sources, draft);
   checkSpec(draft);
+  noteRiskySettings(draft);
   noteRemainingSteps(draft);
   const { apiVersion, kind } = jetClusterKind;
   const cluster = { apiVersion, kind, metadata: { name }, spec: inReadingOrder(draft.spec) };

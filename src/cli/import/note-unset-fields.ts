@@ -1,5 +1,8 @@
-/** Adds the notes about what the input has not set. */
+/** Adds the notes about what the input has not set, or should not set. */
 
+import { discardingMergeProblems } from "../check/check-discarding-merges.ts";
+import { jetClusterSpec } from "../../api/jetcluster/jet-cluster.ts";
+import { asList } from "./yaml-tree.ts";
 import type { Sources } from "./collect-sources.ts";
 import type { Draft } from "./draft-spec-with-notes.ts";
 
@@ -46,4 +49,16 @@ export function noteRemainingSteps(draft: Draft): void {
       "set it to what your data needs, because it determines the heap size",
     );
   draft.note("warning", "spec.network.clients", "list your clients here. A NetworkPolicy blocks all others");
+}
+
+/** Warns of the settings that the finished spec has kept, although they can lose data. */
+export function noteRiskySettings(draft: Draft): void {
+  const trusted = "config.hazelcast.management-center.trusted-interfaces";
+  if (asList(draft.get(trusted)).length > 0) {
+    const effect = "so stops and backups cannot read the run-time configuration, and splits can go unnoticed";
+    draft.note("warning", `spec.${trusted}`, `may keep the operator's pods out, ${effect}. Remove it, or add the pod network`);
+  }
+  const spec = jetClusterSpec.safeParse(draft.spec).data;
+  const problems = spec ? discardingMergeProblems({ spec }) : [];
+  if (problems.length > 0) draft.note("warning", "spec.config.hazelcast", problems.join(" "));
 }

@@ -72,7 +72,7 @@ export async function planJetJob(session: Session, request: JobPlanRequest): Pro
   return { live, job, found, present, ahead: repeatsRefusal ? present : [] };
 }
 
-async function readLedger({ client }: Session, job: JetJob): Promise<JobLedgerReading> {
+export async function readLedger({ client }: Session, job: JetJob): Promise<JobLedgerReading> {
   const { metadata } = job;
   const ref = {
     resource: resources.configMaps,

@@ -4,16 +4,15 @@
  */
 
 import { addAbortListener } from "node:events";
-import { EngineError, MalformedError, NoAnswerError } from "../../engine/protocol/errors.ts";
 import type { RawEntry } from "../../engine/protocol/serialized-entries.ts";
 import { listMapNames, readMapSizes, type SendAll, sampleEntries } from "../../engine/sql/browse-maps.ts";
 import type { Value } from "../../engine/sql/describe-value.ts";
 import type { OfficialClient } from "../../engine/sql/official-client.ts";
-import { createMemberTunnel, type Member } from "../../tunnel/member-tunnel.ts";
+import type { Member } from "../../tunnel/member-tunnel.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { readCluster } from "../fetch-clusters.ts";
-import { findMember, forwardToMember } from "./find-member.ts";
+import { type Ask, findMember, withTunnel } from "./find-member.ts";
 import { printRows, type RowOutput } from "./print-rows.ts";
 import type { SqlStatement } from "./split-sql-statements.ts";
 import { withOfficialClient } from "./with-official-client.ts";
@@ -124,21 +123,10 @@ async function withMaps(
   action: (maps: Maps) => Promise<void>,
 ): Promise<void> {
   const member = await chooseMember(session, cluster, signal);
-  const done = new AbortController();
-  const tunnel = createMemberTunnel(
-    (_, until) => forwardToMember(session, member, until),
-    AbortSignal.any([signal, done.signal]),
-  );
-  const send: SendAll = (messages) =>
-    tunnel.use(member, (engine) => Promise.all(messages.map((message) => engine.request(message))));
-  try {
-    const partitionCount = await tunnel.use(member, async ({ peer }) => peer.partitionCount);
+  const browse = async (ask: Ask) => {
+    const send: SendAll = (messages) => ask((engine) => Promise.all(messages.map((each) => engine.request(each))));
+    const partitionCount = await ask(async ({ peer }) => peer.partitionCount);
     await action({ member, partitionCount, send, names: await listMapNames(send) });
-  } catch (error) {
-    const isFromMember =
-      error instanceof EngineError || error instanceof NoAnswerError || error instanceof MalformedError;
-    throw isFromMember ? new Refused(`member ${member.pod}: ${error.message}`) : error;
-  } finally {
-    done.abort();
-  }
+  };
+  await withTunnel(session, member, browse, signal);
 }

@@ -34,14 +34,15 @@ const queryPattern = /^(SELECT|SHOW|EXPLAIN|WITH) /;
 
 /**
  * Returns a job for each `CREATE JOB`, or for the only `INSERT` or `SINK`, with the definitions that it uses. A JetJob
- * repeats its statements before each submission, so those that change data are returned separately.
- * @throws UsageError for any other statement that a JetJob cannot repeat
+ * repeats its statements before each submission, so those that change data and those that it cannot repeat are returned separately.
+ * @throws UsageError
  */
 export function convertSqlScript(source: string, statements: readonly SqlStatement[]) {
   if (statements.length > maxStatements)
     throw new UsageError(`${source} has ${statements.length} statements, and the limit is ${maxStatements}`);
   const definitions: Definition[] = [];
   const dataChanges: DataChange[] = [];
+  const refused: SqlStatement[] = [];
   const jobs: SqlJob[] = [];
   const notes: string[] = [];
   const heads = statements.map((statement) => matchHead(statement, createPattern));
@@ -59,7 +60,7 @@ export function convertSqlScript(source: string, statements: readonly SqlStateme
       dataChanges.push({ statement, definitions: [...definitions], jobsAbove: jobs.length });
     else if (matchHead(statement, queryPattern))
       notes.push(`${where}: the query is skipped; run it with kubectl jet sql`);
-    else if (!dropped || (createdAt.get(dropped.object) ?? -1) < index) throw unsupportedStatement(source, statement);
+    else if (!dropped || (createdAt.get(dropped.object) ?? -1) < index) refused.push(statement);
   }
   const stored = new Set(jobs.flatMap((job) => job.stored));
   for (const { line } of definitions.filter((each) => !stored.has(each)))
@@ -68,7 +69,7 @@ export function convertSqlScript(source: string, statements: readonly SqlStateme
     );
   notes.push(...describeKeptState(source, statements, jobs));
   const passwordLines = [...new Set([...stored].filter(hasPassword).map(({ line }) => line))].sort((a, b) => a - b);
-  return { jobs: jobs.map((job) => asUpgrade(job, statements)), notes, dataChanges, passwordLines };
+  return { jobs: jobs.map((job) => asUpgrade(job, statements)), notes, dataChanges, refused, passwordLines };
 }
 
 /** Without a `CREATE JOB`, an insertion that reads a table is more likely to be the job than one that lists values. */
@@ -118,10 +119,15 @@ function asUpgrade(job: SqlJob, statements: readonly SqlStatement[]): SqlJob {
   return startFrom && statements.some(exportsSnapshot) ? { ...job, isUpgrade: true } : job;
 }
 
-export function unsupportedStatement(source: string, { tokens, line }: SqlStatement): UsageError {
-  const words = tokens.slice(0, 2).map(({ text }) => text.slice(0, 40));
+export function unsupportedStatements(source: string, statements: readonly SqlStatement[]): UsageError {
+  const named = statements
+    .toSorted((a, b) => a.line - b.line)
+    .map(({ tokens, line }) => {
+      const words = tokens.slice(0, 2).map(({ text }) => text.slice(0, 40));
+      return `line ${line}: "${words.join(" ")}"`;
+    });
   return new UsageError(
-    `${source}, line ${line}: "${words.join(" ")}" cannot be part of a JetJob. A file may create mappings, views, types, data connections and jobs; ` +
+    `${source}, ${named.join(", ")} cannot be part of a JetJob. A file may create mappings, views, types, data connections and jobs; ` +
       "run other statements with kubectl jet sql",
   );
 }

@@ -10,7 +10,7 @@ import { UsageError } from "../errors.ts";
 import { parseJetJobName } from "../jetjob/fetch-jet-jobs.ts";
 import { readSqlFile } from "../sql/split-sql-statements.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
-import { convertSqlScript, unsupportedStatement } from "./convert-sql-script.ts";
+import { convertSqlScript, unsupportedStatements } from "./convert-sql-script.ts";
 import { describeDataChanges } from "./describe-data-changes.ts";
 import { passwordRefusal } from "./find-passwords.ts";
 import { type JarFile, manifestMainClass, readJarFile } from "./read-jar-file.ts";
@@ -112,11 +112,10 @@ async function fromSql(request: Request, terminal: Terminal): Promise<Submission
   if (mainClass !== undefined || args.length > 0)
     throw new UsageError("--class and ARGUMENTS apply only to a JAR, and not to SQL");
   const { source, statements } = await readSqlFile(path, terminal);
-  const { jobs, notes, dataChanges, passwordLines } = convertSqlScript(source, statements);
-  if (dataChanges[0]) {
-    terminal.printError(describeDataChanges(dataChanges, jobs.length, request.sqlCommand()));
-    throw unsupportedStatement(source, dataChanges[0].statement);
-  }
+  const { jobs, notes, dataChanges, refused, passwordLines } = convertSqlScript(source, statements);
+  if (dataChanges.length > 0) terminal.printError(describeDataChanges(dataChanges, jobs.length, request.sqlCommand()));
+  const unsupported = [...dataChanges.map(({ statement }) => statement), ...refused];
+  if (unsupported.length > 0) throw unsupportedStatements(source, unsupported);
   if (passwordLines.length > 0 && request.passwords === "Refuse") throw passwordRefusal(source, passwordLines);
   const submissions = jobs.map(({ name: sqlName, spec, isUpgrade, equivalentSql }) => {
     const name = jetJobName(request, sqlName ?? parse(path).name);

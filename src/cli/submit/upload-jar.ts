@@ -10,13 +10,12 @@ import {
   reserveAndWrite,
   splitJar,
 } from "../../engine/deploy/stored-jars.ts";
-import type { ProtocolSession } from "../../engine/protocol/authenticated-session.ts";
 import { EngineError, MalformedError, NoAnswerError } from "../../engine/protocol/errors.ts";
 import { TransportError } from "../../kube/errors.ts";
 import { createMemberTunnel } from "../../tunnel/member-tunnel.ts";
 import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
-import { findMember, forwardToMember } from "../sql/find-member.ts";
+import { type Ask, findMember, forwardToMember } from "../sql/find-member.ts";
 import type { Terminal } from "../terminal-output-formatting.ts";
 import { requireRoom, waitUntilUploadable } from "./check-cluster.ts";
 import { createProgressBar } from "./progress-bar.ts";
@@ -27,9 +26,6 @@ interface Upload {
   readonly jetJob: string;
   readonly jar: JarFile;
 }
-
-/** Runs requests within the tunnel's deadline. */
-type Ask = <T>(action: (engine: ProtocolSession) => Promise<T>) => Promise<T>;
 
 const maxBatchParts = 16;
 const batchMillis = 1_000;

@@ -1,4 +1,5 @@
 /** Mistakes and failures that a JetJob must survive. Each test has its own JetJob, so that they can run concurrently. */
+import { runPlugin } from "../support/operator/plugin-from-source.ts";
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -12,7 +13,7 @@ import type { EngineClient } from "../support/clients/clients.ts";
 import { waitForNewProgress } from "../support/jobs/counting-job.ts";
 import { type JobSpec, type TestedJob, testedJob } from "../support/jobs/jet-jobs.ts";
 import { connectionTarget } from "../support/jobs/job-cluster.ts";
-import { cancelJob, sampleJobArguments, submitSampleJob, waitForCount } from "../support/jobs/sample-job.ts";
+import { sampleJobArguments, submitSampleJob, waitForCount } from "../support/jobs/sample-job.ts";
 import {
   expectExactlyOnce,
   historyAfterProgress,
@@ -226,9 +227,32 @@ describe.concurrent("with several JetJobs in one cluster", testOptions, () => {
     await job.remove();
   });
 
+  test("goes back to the previous program with either state, once the user has chosen", async () => {
+    const job = await deploy("undone");
+    const rollback = (...flags: string[]) => runPlugin(cluster.namespace, "rollback", `jetjob/${job.name}`, ...flags);
+    const upgrade = async (label: string) => {
+      await job.apply(versionedSpec(job.name, { version: label }));
+      return (await job.ready()).status?.snapshotCopies?.at(-1);
+    };
+    await expect(rollback("--state=current")).rejects.toThrow("no previous program");
+    await upgrade("v2");
+    await expectExactlyOnce(reader, job.name, ["v1", "v2"]);
+    await expect(rollback()).rejects.toThrow("nothing was changed");
+    await rollback("--state=current");
+    await job.ready();
+    await expectExactlyOnce(reader, job.name, ["v1", "v2", "v1"]);
+    const copy = await upgrade("v3");
+    await rollback("--state=previous");
+    const { spec, status } = await job.ready();
+    expect([spec.jar, status?.revisions?.[0]?.startedFrom]).toEqual([versionedSpec(job.name, { version: "v1" }).jar, copy]);
+    await job.remove();
+  });
+
   test("reports StateLost for a job that was canceled by hand, and starts it again only with startFrom", async () => {
     const job = await deploy("canceled");
-    await cancelJob(clusterHost, target, job.name);
+    const cancel = (...flags: string[]) => runPlugin(cluster.namespace, "cancel", cluster.name, job.name, ...flags);
+    await expect(cancel()).rejects.toThrow("The JetJob canceled then waits with StateLost");
+    await cancel("--yes");
     expect((await job.waitForReason("StateLost")).status?.phase).toBe("Failed");
     const edited = versionedSpec(job.name, { version: "edited" });
     await job.apply(edited);

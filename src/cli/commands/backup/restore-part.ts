@@ -30,7 +30,7 @@ import {
   readBackupCronJob,
   readJob,
 } from "../../backup/helper-kubernetes-job.ts";
-import type { RestoredPart } from "../../backup/parse-restored-part.ts";
+import { type RestoredPart, requireSnapshotName } from "../../backup/parse-restored-part.ts";
 import { partialRestoreJob, targetName } from "../../backup/partial-restore-job.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
 import { describeIncompleteCopies, readMapRestores } from "../../backup/read-ledger.ts";
@@ -56,6 +56,7 @@ export async function restorePart(call: Call, requested: RestoredPart, source: B
   const show = createProgressPrinter(call.terminal);
   const cluster = withSourceBucket(await readCluster(session, word), source);
   const part = await withJetJobNames(session, cluster, requested);
+  requireSnapshotName(part);
   const context = { session, cluster, part, show };
   const interrupted = await reportEarlierRestore(context);
   requireRunning(session, cluster, part);

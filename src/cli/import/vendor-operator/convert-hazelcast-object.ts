@@ -42,6 +42,7 @@ const warnings = {
   persistence: persistenceWarning,
   tls: encryptionWarning,
   userCodeDeployment: "was not converted. Provide the classes with spec.classPath",
+  moduleDeployment: "was not converted. Provide the classes with spec.classPath",
 };
 
 export function importHazelcastObject(cluster: SourceObject, sources: Sources, draft: Draft): void {

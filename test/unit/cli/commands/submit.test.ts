@@ -34,6 +34,11 @@ function submit(file: string, content: string | Uint8Array, ...more: string[]) {
   return api.plugin("submit", "orders", join(api.directory, file), ...more);
 }
 
+test("names every statement that it refuses", async () => {
+  const script = `INSERT INTO a VALUES (1, 2);\nCREATE JOB fill AS ${sink};\nALTER JOB fill SUSPEND;\nDROP JOB fill;`;
+  expect((await submit("a.sql", script)).errors).toMatch(/line 1: "INSERT INTO", line 3: "ALTER JOB", line 4: "DROP JOB"/);
+});
+
 describe("a JAR", () => {
   test("has a manifest in which arguments stay text, and which needs no cluster", async () => {
     const args = ["-n", "on", "0.9", "a: b\n$(HOME)"];

@@ -129,12 +129,15 @@ export const noPassivePending: Gate = (context) => {
 
 /** Requires a cluster without jobs, because existing jobs would be confused with the restored ones. */
 export const noJobs: Gate = (context) => {
-  const existingJobs = unfinishedJobs(context).map(nameAndId);
+  const jobs = unfinishedJobs(context);
+  const existingJobs = jobs.map(nameAndId);
   if (existingJobs.length === 0) return undefined;
+  const { namespace, name } = context.cluster.metadata;
   return {
     check: "ForeignJobs",
     observed: `the cluster to restore into already has jobs: ${existingJobs.join(", ")}`,
     needed: "a cluster without jobs as the restore target",
     remedy: "cancel these jobs, which were submitted since the restore began; the archive stays as it is",
+    command: `kubectl jet cancel ${name} ${jobs[0]?.id} -n ${namespace}`,
   };
 };

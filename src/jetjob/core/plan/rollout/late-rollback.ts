@@ -3,6 +3,7 @@
  * The user decides, because item counts are only sampled: the revision may have committed output between two samples.
  */
 
+import { type JetJob } from "../../../../api/jetjob/jet-job.ts";
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { isPlainObject } from "../../../../lib/hash.ts";
 import { isSecretName, withoutSecrets } from "../../../../lib/mask-secrets.ts";
@@ -58,27 +59,32 @@ function isPrintable(patch: object): boolean {
   return text.length <= maxPatchLength && !mayHaveLogin;
 }
 
-export function lateRollback({ jetJob, ledger }: JobContext): Pick<JobBlocker, "remedy" | "command"> | undefined {
-  const { replaced, job, copies = [], history = [] } = ledger;
-  const lastReader = jetJob.status?.flow?.lastInputRevision;
-  if (!replaced || replaced.by !== job?.revision.number || (lastReader ?? 0) >= replaced.by) return undefined;
-  if (requestedRevision(jetJob, ledger).differs) return undefined;
-  const copy = copies.find(
-    ({ name, discarded }) => !discarded && name === snapshotCopyName(jetJob.metadata.name, replaced.by),
-  );
-  // If no input was ever counted, the metrics may be missing, and a start from the copy could repeat hours of output.
-  const snapshot = lastReader === undefined ? undefined : copy?.name;
-  const cause = `revision ${replaced.by} was not seen to process any input`;
-  const state = snapshot
-    ? ` with spec.startFrom set to the snapshot ${snapshot}, which repeats any output since the upgrade`
-    : "";
+/** Returns the revision that the running one has replaced, with what is left for going back to it. */
+export function previousRevision({ metadata }: JetJob, { replaced, job, copies = [], history = [] }: JobLedger) {
+  if (!replaced || replaced.by !== job?.revision.number) return undefined;
+  const { number, by } = replaced;
+  const copy = copies.find(({ name, discarded }) => !discarded && name === snapshotCopyName(metadata.name, by))?.name;
   // An uploaded JAR is deleted together with the copy.
-  const source = history.find(({ revision }) => revision.number === replaced.number)?.source;
-  if (!replaced.patch || (!copy && source?.startsWith(uploadPrefix)))
-    return { remedy: `${cause}; to roll back, deploy the program of revision ${replaced.number} again${state}` };
-  const startFrom = snapshot && { snapshot, empty: null, token: `undo-revision-${replaced.by}` };
+  const source = history.find(({ revision }) => revision.number === number)?.source;
+  const patch = copy === undefined && source?.startsWith(uploadPrefix) ? undefined : replaced.patch;
+  const startFrom = copy && { snapshot: copy, empty: null, token: `undo-revision-${by}` };
+  return { number, by, patch, copy, startFrom };
+}
+
+export function lateRollback({ jetJob, ledger }: JobContext): Pick<JobBlocker, "remedy" | "command"> | undefined {
+  const previous = previousRevision(jetJob, ledger);
+  const lastReader = jetJob.status?.flow?.lastInputRevision;
+  if (!previous || (lastReader ?? 0) >= previous.by || requestedRevision(jetJob, ledger).differs) return undefined;
+  // If no input was ever counted, the metrics may be missing, and a start from the copy could repeat hours of output.
+  const startFrom = lastReader === undefined ? undefined : previous.startFrom;
+  const cause = `revision ${previous.by} was not seen to process any input`;
+  const state = startFrom
+    ? ` with spec.startFrom set to the snapshot ${startFrom.snapshot}, which repeats any output since the upgrade`
+    : "";
+  if (!previous.patch)
+    return { remedy: `${cause}; to roll back, deploy the program of revision ${previous.number} again${state}` };
   return {
-    remedy: `${cause}; the command rolls back to revision ${replaced.number}${state}`,
-    command: patchJobCommand(jetJob, { ...replaced.patch, startFrom }),
+    remedy: `${cause}; the command rolls back to revision ${previous.number}${state}`,
+    command: patchJobCommand(jetJob, { ...previous.patch, startFrom }),
   };
 }

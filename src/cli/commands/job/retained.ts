@@ -1,17 +1,17 @@
 /** Lists and deletes the state that deleted JetJobs have kept. */
 
 import type { V1ConfigMap } from "@kubernetes/client-node";
-import type { JetJob } from "../../api/jetjob/jet-job.ts";
-import { jetJobKind, jetJobResource, jobFinalizer, jobLabel } from "../../api/jetjob/labels-annotations-and-names.ts";
-import { ledgerKey, readJobLedger } from "../../jetjob/core/ledger/ledger.ts";
-import { keyOf, objectKey, resources } from "../../kube/resource-types.ts";
-import { printableText } from "../../terminal/escape-control-characters.ts";
-import type { Session } from "../api-server-session.ts";
-import { defineCommand } from "../command-definition.ts";
-import { Refused } from "../errors.ts";
-import { parseJetJobName } from "../jetjob/fetch-jet-jobs.ts";
-import { printEditResult } from "../print-patch-result.ts";
-import { formatJson, formatTable } from "../terminal-output-formatting.ts";
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import { jetJobKind, jetJobResource, jobFinalizer, jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { ledgerKey, readJobLedger } from "../../../jetjob/core/ledger/ledger.ts";
+import { keyOf, objectKey, resources } from "../../../kube/resource-types.ts";
+import { printableText } from "../../../terminal/escape-control-characters.ts";
+import type { Session } from "../../api-server-session.ts";
+import { defineCommand } from "../../command-definition.ts";
+import { Refused } from "../../errors.ts";
+import { parseJetJobName } from "../../jetjob/fetch-jet-jobs.ts";
+import { printEditResult } from "../../print-patch-result.ts";
+import { formatJson, formatTable } from "../../terminal-output-formatting.ts";
 
 export const retainedList = defineCommand({
   name: "retained list",

@@ -1,14 +1,14 @@
-import type { JetJob } from "../../api/jetjob/jet-job.ts";
-import { maxSkippedRanges, type Seek, type SkippedRange } from "../../api/jetjob/kafka.ts";
-import { sameJson } from "../../lib/same-json.ts";
-import type { Session } from "../api-server-session.ts";
-import { createProgressPrinter, poll } from "../backup/poll-and-print-progress.ts";
-import { defineCommand, type Invocation } from "../command-definition.ts";
-import { Refused } from "../errors.ts";
-import { editJetJob } from "../jetjob/edit-jet-job.ts";
-import { parseJetJobName, readJetJob } from "../jetjob/fetch-jet-jobs.ts";
-import { describeSeek, describeSkip, parseSeekRequest, seekOptions } from "../jetjob/seek-request.ts";
-import { printEditResult } from "../print-patch-result.ts";
+import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import { maxSkippedRanges, type Seek, type SkippedRange } from "../../../api/jetjob/kafka.ts";
+import { sameJson } from "../../../lib/same-json.ts";
+import type { Session } from "../../api-server-session.ts";
+import { createProgressPrinter, poll } from "../../backup/poll-and-print-progress.ts";
+import { defineCommand, type Invocation } from "../../command-definition.ts";
+import { Refused } from "../../errors.ts";
+import { editJetJob } from "../../jetjob/edit-jet-job.ts";
+import { parseJetJobName, readJetJob } from "../../jetjob/fetch-jet-jobs.ts";
+import { describeSeek, describeSkip, parseSeekRequest, seekOptions } from "../../jetjob/seek-request.ts";
+import { printEditResult } from "../../print-patch-result.ts";
 
 export const seek = defineCommand({
   name: "seek",

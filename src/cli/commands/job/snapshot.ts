@@ -4,15 +4,15 @@ import {
   namedSnapshot,
   snapshotAnnotation,
   snapshotLabelRule,
-} from "../../api/jetjob/snapshot-request.ts";
-import type { Session } from "../api-server-session.ts";
-import { createProgressPrinter, poll, type ShowProgress } from "../backup/poll-and-print-progress.ts";
-import { defineCommand } from "../command-definition.ts";
-import { Refused, UsageError } from "../errors.ts";
-import { editJetJob } from "../jetjob/edit-jet-job.ts";
-import { parseJetJobName, readJetJob } from "../jetjob/fetch-jet-jobs.ts";
-import { annotationPatch } from "../patch-cluster.ts";
-import { formatJson } from "../terminal-output-formatting.ts";
+} from "../../../api/jetjob/snapshot-request.ts";
+import type { Session } from "../../api-server-session.ts";
+import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
+import { defineCommand } from "../../command-definition.ts";
+import { Refused, UsageError } from "../../errors.ts";
+import { editJetJob } from "../../jetjob/edit-jet-job.ts";
+import { parseJetJobName, readJetJob } from "../../jetjob/fetch-jet-jobs.ts";
+import { annotationPatch } from "../../patch-cluster.ts";
+import { formatJson } from "../../terminal-output-formatting.ts";
 
 export const snapshot = defineCommand({
   name: "snapshot",
