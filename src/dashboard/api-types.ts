@@ -135,7 +135,8 @@ export interface Progress {
 
 export interface OperationStep {
   readonly title: string;
-  readonly state: "done" | "current" | "pending";
+  /** `stalled` is the current step if it needs the user. */
+  readonly state: "done" | "current" | "stalled" | "pending";
   /** What the current step waits for. */
   readonly detail?: string | undefined;
   readonly since?: string | undefined;
@@ -199,14 +200,19 @@ export interface SplitSide {
 
 export interface BackupsView {
   /** The cron schedule. Absent if no backups are scheduled. */
-  readonly schedule?: string | undefined;
+  readonly schedule?: { readonly cron: string; readonly timeZone: string; readonly nextAt?: string | undefined } | undefined;
+  /** The condition BackedUp. */
+  readonly protection?: ConditionView | undefined;
+  /** When the pod of a backup that has not ended was created. */
+  readonly runningSince?: string | undefined;
   readonly lastRestore?:
     | { readonly from: string; readonly stateAt: string; readonly restoredAt: string; readonly automatic: boolean }
     | undefined;
   /** The newest verified archive or backup on the volume. */
   readonly onVolume?:
     | {
-        readonly generation: number;
+        /** For example `backup-7`. */
+        readonly id: string;
         readonly at: string;
         readonly entries: number;
         readonly bytes: number;
@@ -304,7 +310,11 @@ export interface JobView {
   /** From the status, which is refreshed every five minutes. */
   readonly items?: { readonly in: number; readonly out: number; readonly countedAt: string } | undefined;
   readonly lastSnapshot?: SnapshotView | undefined;
+  /** Set if the job is known to have no processing guarantee. */
+  readonly takesNoSnapshots?: boolean | undefined;
   readonly snapshotCopies: readonly string[];
+  /** What a restart can do to the results, and input that is lost or about to be. */
+  readonly warnings?: readonly { readonly reason: string; readonly message: string }[] | undefined;
   /** `current` is false once the job has recovered. */
   readonly lastError?:
     | {

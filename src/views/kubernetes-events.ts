@@ -2,7 +2,7 @@
 
 export interface KubeEvent {
   readonly metadata: { readonly name: string; readonly creationTimestamp?: string };
-  readonly involvedObject?: { readonly kind?: string; readonly name?: string };
+  readonly involvedObject?: { readonly kind?: string; readonly name?: string; readonly uid?: string };
   readonly type?: string;
   readonly reason?: string;
   readonly message?: string;

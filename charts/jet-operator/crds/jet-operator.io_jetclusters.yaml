@@ -4200,6 +4200,26 @@ spec:
                             description: Number of those entries that Hazelcast stored. Set when Incomplete.
                             minimum: 0
                             format: int64
+                savedJobs:
+                  type: array
+                  description: The jobs in the archive of a stopped or starting cluster, at most 100.
+                  maxItems: 100
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - id
+                  items:
+                    type: object
+                    required:
+                      - id
+                    properties:
+                      id:
+                        type: string
+                        description: Hazelcast job ID.
+                        maxLength: 128
+                      name:
+                        type: string
+                        description: Name of the job, if it has one.
+                        maxLength: 1024
                 jobsListedAt:
                   type: string
                   description: When the job list was last read from Hazelcast, to within a day. Hazelcast forgets finished jobs after a week, so an older list is not used to detect lost jobs.

@@ -202,6 +202,11 @@ export const status = z
       .max(statusLimit.jobs)
       .meta({ ...listMap("id"), description: "Active streaming jobs, at most 100." })
       .exactOptional(),
+    savedJobs: z
+      .array(job.pick({ id: true, name: true }))
+      .max(statusLimit.jobs)
+      .meta({ ...listMap("id"), description: "The jobs in the archive of a stopped or starting cluster, at most 100." })
+      .exactOptional(),
     jobsListedAt: time()
       .describe(
         "When the job list was last read from Hazelcast, to within a day. " +

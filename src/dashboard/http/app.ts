@@ -38,7 +38,7 @@ export function createApp(options: AppOptions): Express {
   app.get("/api/session", (_, response) => void response.status(204).end());
   app.use(serveStreams(options.pages, report));
   app.use(({ path }, response) => {
-    if (parsePagePath(path)) response.send(appDocument);
+    if (parsePagePath(path.replace(/(.)\/$/, "$1"))) response.send(appDocument);
     else response.status(404).send(notFoundDocument);
   });
   // Express would send the stack trace to the browser.

@@ -2,8 +2,8 @@ import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { type KubeObject, resources } from "../../kube/resource-types.ts";
 import type { ClusterMessage } from "../api-types.ts";
 import { awaitCatalog, findClusterObjects } from "../sources/catalog.ts";
-import { withData } from "../sources/watch-resource.ts";
-import { clusterView } from "../views/cluster-view.ts";
+import { watchResource, withData } from "../sources/watch-resource.ts";
+import { clusterView, type Pod } from "../views/cluster-view.ts";
 import { clusterEventPattern, eventViews } from "../views/event-views.ts";
 import type { ObjectName } from "../views/page-paths.ts";
 import { createPresenter } from "../views/presenter.ts";
@@ -18,6 +18,9 @@ import {
 
 export function openClusterPage(context: PageContext, address: ObjectName): () => ClusterMessage[] {
   const pods = watchMemberPods(context, address);
+  const { api, notify, signal } = context;
+  const labelSelector = `${label.archiveOf}=${address.name}`;
+  const archivePods = watchResource<Pod>(api, { resource: resources.pods, namespace: address.namespace, labelSelector }, notify, signal);
   const events = watchEvents(context, address.namespace, clusterEventPattern(address.name));
   const zoneOfNode = createZoneLookup(context);
   const isChanged = createChangeFilter();
@@ -30,7 +33,7 @@ export function openClusterPage(context: PageContext, address: ObjectName): () =
       return (["cluster", "pods", "events"] as const).map((type) => ({ type, part }));
     }
     const presenter = createPresenter({ cluster, jetJobs }, context.api.commands);
-    const view = clusterView({ cluster, jetJobs, pods: pods.objects.list(), zoneOfNode }, presenter);
+    const view = clusterView({ cluster, jetJobs, pods: pods.objects.list(), archivePods: archivePods.objects.list(), zoneOfNode }, presenter);
     return [
       { type: "cluster", part: withData(scope.clusters.state, view) },
       { type: "pods", part: pods.state },

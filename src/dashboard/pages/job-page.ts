@@ -7,7 +7,7 @@ import type { EventView, JobMessage, LiveView, LogLine, Part } from "../api-type
 import { createJobLogs, type LogSource } from "../sources/job-logs.ts";
 import { awaitFirstList, type Watched, watchResource, withData } from "../sources/watch-resource.ts";
 import type { Pod } from "../views/cluster-view.ts";
-import { eventViews, jetJobEventPattern } from "../views/event-views.ts";
+import { isOfPredecessor, eventViews, jetJobEventPattern } from "../views/event-views.ts";
 import { engineJobView, jetJobView } from "../views/job-view.ts";
 import { liveView } from "../views/live-view.ts";
 import { engineJobPath, type JobAddress, jetJobPath } from "../views/page-paths.ts";
@@ -129,8 +129,9 @@ function openEvents(context: PageContext, address: JobAddress): Section<readonly
   const { page, namespace, name } = address;
   const pattern = page === "jetJob" ? jetJobEventPattern(name) : new RegExp(`^JetCluster/${name}$`);
   const events = watchEvents(context, namespace, pattern);
-  return ({ engineJob }, presenter) => {
-    const isAboutJob = ({ message = "" }: KubeEvent) => !engineJob || message.includes(engineJob.id);
+  return ({ engineJob, jetJob }, presenter) => {
+    const isAboutJob = (event: KubeEvent) =>
+      engineJob ? (event.message ?? "").includes(engineJob.id) : !isOfPredecessor(event, jetJob);
     return withData(events.state(), eventViews(events.list().filter(isAboutJob), presenter));
   };
 }

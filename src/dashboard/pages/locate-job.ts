@@ -10,7 +10,7 @@ import type { Part } from "../api-types.ts";
 import { awaitCatalog, findClusterObjects } from "../sources/catalog.ts";
 import type { Failure } from "../sources/explain-failure.ts";
 import type { LoadTarget } from "../sources/load-monitors.ts";
-import type { EngineJob } from "../views/overview-rows.ts";
+import { type EngineJob, engineJobs } from "../views/overview-rows.ts";
 import type { JobAddress } from "../views/page-paths.ts";
 import type { ClusterObjects } from "../views/presenter.ts";
 import { missingObject, type PageSources } from "./page-parts.ts";
@@ -39,7 +39,7 @@ export function locateJob(sources: PageSources, address: JobAddress): LocatedJob
   const { cluster, jetJobs } = findClusterObjects(scope, address);
   const source = scope.clusters.state;
   if (!cluster) return missingObject(sources, source, { ...address, kind: "JetCluster" });
-  const engineJob = cluster.status?.jobs?.find(({ id }) => id === address.id);
+  const engineJob = engineJobs(cluster).find(({ id }) => id === address.id);
   if (engineJob) return { cluster, jetJobs, engineJob, source };
   return {
     state: "unavailable",
@@ -69,5 +69,5 @@ export function loadTarget({ cluster, jetJob, engineJob }: LocatedJob, statefulS
   }
   const { namespace } = cluster.metadata;
   const clusterName = statefulSet?.metadata.annotations?.[annotation.clusterName] ?? desiredClusterName({ cluster });
-  return { jobId, members: joined.map(({ pod }) => ({ namespace, pod, clusterName })) };
+  return { jobId, owner: jetJob?.metadata.uid, members: joined.map(({ pod }) => ({ namespace, pod, clusterName })) };
 }

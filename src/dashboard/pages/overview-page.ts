@@ -18,7 +18,7 @@ export function createOverviewRows({ catalog, api }: PageSources): () => Rows {
   let built = new Map<string, ClusterObjects & { readonly rows: readonly OverviewRow[] }>();
   const build = (objects: ClusterObjects) => {
     const presenter = createPresenter(objects, api.commands);
-    const own = objects.cluster ? [clusterRow(objects.cluster, presenter)] : [];
+    const own = objects.cluster ? [clusterRow(objects.cluster, presenter, objects.jetJobs)] : [];
     return { ...objects, rows: [...own, ...jobRows(objects, presenter)] };
   };
   return () => {

@@ -17,6 +17,8 @@ import { explainFailure, type Failure } from "./explain-failure.ts";
 
 export interface LoadTarget {
   readonly jobId: string;
+  /** The UID of the JetJob. A new one of the same name does not inherit the history. */
+  readonly owner?: string | undefined;
   /** The members that can be asked, in order of preference. There is at least one. */
   readonly members: readonly Member[];
 }
@@ -46,6 +48,7 @@ interface Monitor {
   polling: AbortController;
   part: Part<LoadReading>;
   job: { readonly id: string; readonly graph: JobGraph; samples: JobSample[] } | undefined;
+  owner?: string | undefined;
   history: readonly TimedLoad[];
 }
 
@@ -145,9 +148,10 @@ const jobEnded: Failure = {
 async function takeReading(
   monitor: Monitor,
   session: ProtocolSession,
-  { jobId, member }: { readonly jobId: string; readonly member: Member },
+  { jobId, owner, member }: LoadTarget & { readonly member: Member },
   clock: Clock,
 ): Promise<Part<LoadReading>> {
+  if (monitor.owner !== owner) Object.assign(monitor, { owner, history: [] });
   if (monitor.job?.id !== jobId) {
     const graph = await readJobGraph(session, jobId);
     if (!graph) return jobEnded;

@@ -1,5 +1,7 @@
+import { nextRun } from "../../lib/cron.ts";
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import { backupSchedule } from "../../api/jetcluster/backup-schedule.ts";
-import type { JetCluster, JetClusterStatus, MemberStatus } from "../../api/jetcluster/jet-cluster.ts";
+import type { Condition, JetCluster, JetClusterStatus, MemberStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { label } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
@@ -29,8 +31,12 @@ export interface ClusterFacts {
   readonly cluster: JetCluster;
   readonly jetJobs: readonly JetJob[];
   readonly pods: readonly Pod[];
+  /** The pods that use the archive volume. */
+  readonly archivePods?: readonly Pod[];
   zoneOfNode(node: string): string | undefined;
 }
+
+const membershipConditions = ["QuorumMet", "SingleView", "PartitionsSafe", "MinorityLossSafe", "ZoneLossSafe"];
 
 export function clusterView(facts: ClusterFacts, presenter: Presenter): ClusterView {
   const { cluster } = facts;
@@ -38,11 +44,15 @@ export function clusterView(facts: ClusterFacts, presenter: Presenter): ClusterV
   const { clusterState, members = [], quorum, operation, lastOperation, conditions = [] } = cluster.status ?? {};
   const rewrite = createCommandRewriter(commands, cluster);
   const maskAndRewrite = (text: string) => rewrite(mask(text));
+  const row = clusterRow(cluster, presenter, facts.jetJobs);
+  // All members are missing on purpose for a part of these operations.
+  const expectsGaps = row.severity === "progressing" && ["Form", "Start", "Stop"].includes(operation?.kind ?? "");
+  const isExpected = ({ type }: Condition) => expectsGaps && membershipConditions.includes(type);
   return {
-    row: clusterRow(cluster, presenter),
+    row,
     clusterState,
     members: members.map((member) => memberView(member, facts)),
-    quorum: quorum && {
+    quorum: expectsGaps ? undefined : quorum && {
       ...quorum,
       neededBy: quorum.neededBy && mask(quorum.neededBy),
       margin: quorum.live - quorum.needed,
@@ -53,10 +63,10 @@ export function clusterView(facts: ClusterFacts, presenter: Presenter): ClusterV
     blockers: findObstacles(cluster)
       .map((obstacle) => withAcceptCommands(commands, cluster, withConnectionFlags(commands, cluster, obstacle)))
       .map((obstacle) => blockerView(obstacle, presenter)),
-    risks: findRisks(cluster).map((risk) => conditionView(risk, maskAndRewrite)),
-    conditions: conditions.map((condition) => conditionView(condition, maskAndRewrite)),
+    risks: findRisks(cluster).filter((risk) => !isExpected(risk)).map((risk) => conditionView(risk, maskAndRewrite)),
+    conditions: conditions.map((condition) => ({ ...conditionView(condition, maskAndRewrite), ...(isExpected(condition) && { needsAttention: false }) })),
     autoscaling: summarizeAutoscaling(cluster, mask),
-    backups: backupsView(cluster, presenter),
+    backups: backupsView(facts, maskAndRewrite),
     jobs: jobRows(facts, presenter),
     commands: clusterCommands(cluster, presenter),
   };
@@ -97,14 +107,21 @@ function splitSides({ views = [], members = [], quorum }: JetClusterStatus): Spl
   return sides.sort((a, b) => b.pods.length - a.pods.length);
 }
 
-function backupsView(cluster: JetCluster, { mask }: Presenter): BackupsView {
+function backupsView({ cluster, archivePods = [] }: ClusterFacts, mask: Presenter["mask"]): BackupsView {
   const { status = {} } = cluster;
   const { archive, backupInBucket: inBucket, lastBackupFailure: failure } = status;
+  const protection = findCondition(cluster, "BackedUp");
+  const isBackup = new RegExp(`^${cluster.metadata.name}-(backup|manual)-`);
+  const running = archivePods.find(
+    (pod) => isBackup.test(pod.metadata.name) && ["Pending", "Running"].includes(pod.status?.phase ?? ""),
+  );
   return {
-    schedule: backupSchedule(cluster),
+    schedule: scheduleView(cluster),
+    protection: protection && conditionView(protection, mask),
+    runningSince: running?.metadata.creationTimestamp,
     lastRestore: status.lastRestore,
     onVolume: archive && {
-      generation: archive.generation,
+      id: `${archive.copiedSince === undefined ? "archive" : "backup"}-${archive.generation}`,
       at: archive.copiedSince ?? archive.verifiedAt,
       entries: archive.entries,
       bytes: archive.bytes,
@@ -113,6 +130,15 @@ function backupsView(cluster: JetCluster, { mask }: Presenter): BackupsView {
     inBucket: inBucket && { at: inBucket.copiedSince, location: mask(inBucket.location) },
     failure: failure && { since: failure.since, message: mask(failure.message) },
   };
+}
+
+function scheduleView(cluster: JetCluster): BackupsView["schedule"] {
+  const cron = backupSchedule(cluster);
+  if (cron === undefined) return undefined;
+  const { timeZone = "UTC" } = cluster.spec.backup ?? {};
+  // An interval has no fixed times, and a stopped cluster makes no backups.
+  const next = cron.startsWith("@every") || cluster.spec.suspend ? undefined : nextRun(cron, timeZone, Date.now());
+  return { cron, timeZone, nextAt: next === undefined ? undefined : new Date(next).toISOString() };
 }
 
 function clusterCommands(cluster: JetCluster, { commands }: Presenter): SuggestedCommand[] {

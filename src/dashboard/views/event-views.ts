@@ -1,3 +1,4 @@
+import { type JetJob } from "../../api/jetjob/jet-job.ts";
 import { type KubeEvent, lastSeenTime, occurrenceCount } from "../../views/kubernetes-events.ts";
 import type { EventView } from "../api-types.ts";
 import type { Presenter } from "./presenter.ts";
@@ -19,6 +20,12 @@ export function jetJobEventPattern(name: string): RegExp {
 }
 
 export const involvedObject = ({ involvedObject }: KubeEvent) => `${involvedObject?.kind}/${involvedObject?.name}`;
+
+/** Events outlive their object by an hour. Those of its children can only be told apart by their time. */
+export function isOfPredecessor(event: KubeEvent, { kind, metadata }: JetJob): boolean {
+  const { uid = metadata.uid } = event.involvedObject?.kind === kind ? event.involvedObject : {};
+  return uid !== metadata.uid || Date.parse(lastSeenTime(event)) < Date.parse(metadata.creationTimestamp ?? "");
+}
 
 /** Returns the most recent events, newest first. */
 export function eventViews(events: readonly KubeEvent[], { mask }: Presenter): EventView[] {

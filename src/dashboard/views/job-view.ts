@@ -31,7 +31,7 @@ export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Pre
     engineStatus: jobStatus,
     backlog: cluster && toBacklog(findJobLoad(cluster, jobId ?? "")?.state),
     protection: cluster && protectionOf(cluster, jobId),
-    rollout: rollout && rolloutView(rollout, presenter),
+    rollout: rollout && rolloutView(job, rollout, presenter),
     revisions: (status.revisions ?? []).map((each) => ({
       ...each,
       source: each.source && mask(each.source),
@@ -39,7 +39,9 @@ export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Pre
     })),
     items: status.flow?.items,
     lastSnapshot,
+    takesNoSnapshots: status.inEffect?.processingGuarantee === "None",
     snapshotCopies: status.snapshotCopies ?? [],
+    warnings: status.warnings?.map(({ reason, message }) => ({ reason, message: mask(message) })),
     lastError: lastError && { ...lastError, message: mask(lastError.message), current: !!currentJobError(job) },
     blockers: jetJobBlockers(job, presenter),
     conditions: (status.conditions ?? []).map((condition) => conditionView(condition, (text) => rewrite(mask(text)))),

@@ -1,8 +1,9 @@
 /** The status names only the current step of an operation or a rollout. These functions add the steps around it. */
 
+import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { keepsStateOnMemberVolumes, usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
-import type { JetJobStatus } from "../../api/jetjob/jet-job.ts";
+import type { JetJob, JetJobStatus } from "../../api/jetjob/jet-job.ts";
 import type { OperationStep as StepName } from "../../jetcluster/core/ledger/operation.ts";
 import type { OperationStep, OperationView, Progress } from "../api-types.ts";
 import type { Presenter } from "./presenter.ts";
@@ -50,12 +51,11 @@ export function operationTitle(operation: Operation): string {
 export function operationView(cluster: JetCluster, operation: Operation, { mask }: Presenter): OperationView {
   const members = memberProgress(cluster.status ?? {}, operation);
   const { step: current, progress: archive, waitingFor, stepStartedAt: since, startedAt } = operation;
-  const progress = archive
-    ? { done: archive.entries, total: archive.entriesTotal, unit: "entries", secondsLeft: archive.secondsLeft }
-    : ["Joining", "Leaving", "Replacing"].includes(current)
-      ? members
-      : undefined;
-  const details = { detail: waitingFor && mask(waitingFor), since, progress };
+  // The restore pod already reads the archive while the members join.
+  const progress = ["Joining", "Leaving", "Replacing"].includes(current)
+    ? members
+    : archive && { done: archive.entries, total: archive.entriesTotal, unit: "entries", secondsLeft: archive.secondsLeft };
+  const details = { state: currentState(cluster), detail: waitingFor && mask(waitingFor), since, progress };
   const steps = listSteps(plannedSteps(cluster, operation), current, stepTitles, details);
   return { title: operationTitle(operation), startedAt, steps };
 }
@@ -104,14 +104,18 @@ export function rolloutTitle({ kind, revision }: Rollout): string {
   return `${Object.entries(verbs).find(([known]) => known === kind)?.[1] ?? kind} revision ${revision}`;
 }
 
-export function rolloutView(rollout: Rollout, { mask }: Presenter): OperationView {
+export function rolloutView(job: JetJob, rollout: Rollout, { mask }: Presenter): OperationView {
   const { kind, step, startedAt, stepStartedAt: since, waitingFor } = rollout;
   // A rollback starts from the copy that the upgrade made. Otherwise, only an upgrade has an old job.
   const replacement = kind === "Upgrade" || step === "Copying" ? ["Copying", "Canceling"] : [];
   const middle = replacement.length === 0 && step === "Canceling" ? [step] : replacement;
   const planned = ["Preparing", ...middle, "Submitting", "Verifying"];
-  const steps = listSteps(planned, step, rolloutStepTitles, { detail: waitingFor && mask(waitingFor), since });
+  const steps = listSteps(planned, step, rolloutStepTitles, { state: currentState(job), detail: waitingFor && mask(waitingFor), since });
   return { title: rolloutTitle(rollout), startedAt, steps };
+}
+
+function currentState(object: JetCluster | JetJob): OperationStep["state"] {
+  return findCondition(object, "Stalled")?.status === "True" ? "stalled" : "current";
 }
 
 /** A step that was not planned, such as one of a newer operator, is shown alone. */
@@ -119,12 +123,12 @@ function listSteps(
   planned: readonly string[],
   current: string,
   titles: Readonly<Record<string, string>>,
-  details: Pick<OperationStep, "detail" | "since" | "progress">,
+  details: Pick<OperationStep, "state" | "detail" | "since" | "progress">,
 ): OperationStep[] {
   const names = planned.includes(current) ? planned : [current];
   return names.map((name, index) => {
     const title = titles[name] ?? name;
-    if (name === current) return { title, state: "current", ...details };
+    if (name === current) return { title, ...details };
     return { title, state: index < names.indexOf(current) ? "done" : "pending" };
   });
 }

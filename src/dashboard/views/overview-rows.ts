@@ -1,3 +1,4 @@
+import { isOutdatedStatus } from "../../views/outdated-status.ts";
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
@@ -24,10 +25,12 @@ function summaryLine(text: string | undefined, { mask }: Presenter): string | un
   return text && truncateText(mask(text).replace(/\s+/g, " "), summaryLength);
 }
 
-export function clusterRow(cluster: JetCluster, presenter: Presenter): ClusterRow {
+export function clusterRow(cluster: JetCluster, presenter: Presenter, jetJobs: readonly JetJob[] = []): ClusterRow {
   const { metadata, spec, status = {} } = cluster;
   const severity = clusterSeverity(cluster);
-  const [runningJobs = 0, totalJobs = 0] = status.jobsSummary?.match(/\d+/g)?.map(Number) ?? [];
+  const [runningJobs = 0, activeJobs = 0] = status.jobsSummary?.match(/\d+/g)?.map(Number) ?? [];
+  // The status lists only the first hundred jobs.
+  const totalJobs = Math.max(activeJobs, jetJobs.length + jobsWithoutJetJob(cluster, jetJobs).length);
   return {
     kind: "cluster",
     path: clusterPath(metadata),
@@ -78,8 +81,19 @@ function clusterSummary(cluster: JetCluster, severity: Severity): string | undef
 export function jobRows({ cluster, jetJobs }: ClusterObjects, presenter: Presenter): JobRow[] {
   const managed = jetJobs.map((job) => jetJobRow(cluster, job, presenter));
   if (!cluster) return managed;
-  const others = (cluster.status?.jobs ?? []).filter((job) => !jetJobs.some((owner) => belongsTo(job, owner)));
-  return [...managed, ...others.map((job) => engineJobRow(cluster, job, presenter))];
+  return [...managed, ...jobsWithoutJetJob(cluster, jetJobs).map((job) => engineJobRow(cluster, job, presenter))];
+}
+
+const savedStatus = "SAVED";
+
+/** Includes the jobs that only the archive of a stopped cluster has. */
+export function engineJobs({ status: { jobs = [], savedJobs = [] } = {} }: JetCluster): EngineJob[] {
+  const saved = savedJobs.filter(({ id }) => !jobs.some((job) => job.id === id));
+  return [...jobs, ...saved.map((job) => ({ ...job, status: savedStatus, reason: "It comes back with the cluster's start." }))];
+}
+
+function jobsWithoutJetJob(cluster: JetCluster, jetJobs: readonly JetJob[]): EngineJob[] {
+  return engineJobs(cluster).filter((job) => !jetJobs.some((owner) => belongsTo(job, owner)));
 }
 
 /** During a rollout, the cluster's status can list the new job before the JetJob's status has its ID. */
@@ -111,7 +125,7 @@ export function jetJobRow(cluster: JetCluster | undefined, job: JetJob, presente
     namespace: metadata.namespace,
     name: metadata.name,
     severity,
-    status: summarizeJetJobHealth(job).reason,
+    status: jetJobWord(job),
     summary: summaryLine(summary, presenter),
     cluster: spec.cluster,
     managed: true,
@@ -123,6 +137,13 @@ export function jetJobRow(cluster: JetCluster | undefined, job: JetJob, presente
   };
 }
 
+/** The phase of a rollout that needs the user would read like progress. */
+function jetJobWord(job: JetJob): string {
+  const { level, reason } = summarizeJetJobHealth(job);
+  const isStuck = level === "NeedsUser" && ["Deploying", "Upgrading"].includes(reason);
+  return (isStuck && findJetJobObstacles(job)[0]?.check) || reason;
+}
+
 function jetJobSeverity(job: JetJob): Severity {
   const { level, reason: phase } = summarizeJetJobHealth(job);
   if (level === "NeedsUser") return "problem";
@@ -132,15 +153,16 @@ function jetJobSeverity(job: JetJob): Severity {
 
 export function engineJobRow(cluster: JetCluster, job: EngineJob, presenter: Presenter): JobRow {
   const damage = job.snapshot?.state === "Incomplete" ? "Its snapshots are incomplete." : undefined;
-  const backlog = describeBacklog(cluster, job.id);
+  const outdated = findObstacles(cluster).find(isOutdatedStatus)?.observed;
+  const warning = outdated ?? describeBacklog(cluster, job.id);
   return {
     kind: "job",
     path: engineJobPath(cluster.metadata, job.id),
     namespace: cluster.metadata.namespace,
     name: job.name === undefined ? job.id : presenter.mask(job.name),
-    severity: damage ? "problem" : withWarning(engineJobSeverity(cluster, job), backlog),
+    severity: damage ? "problem" : withWarning(engineJobSeverity(cluster, job), warning),
     status: job.status,
-    summary: summaryLine(job.reason ?? damage ?? backlog, presenter),
+    summary: summaryLine(outdated ?? job.reason ?? damage ?? warning, presenter),
     cluster: cluster.metadata.name,
     managed: false,
   };
@@ -149,6 +171,6 @@ export function engineJobRow(cluster: JetCluster, job: EngineJob, presenter: Pre
 function engineJobSeverity(cluster: JetCluster, { status, suspendedBy, reason }: EngineJob): Severity {
   if (status === "FAILED" || status === "VANISHED" || suspendedBy === "Engine") return "problem";
   if (status === "RUNNING") return reason === undefined ? "healthy" : "warning";
-  if (status === "SUSPENDED" || isStopped(cluster)) return "idle";
+  if (status === "SUSPENDED" || status === savedStatus || isStopped(cluster)) return "idle";
   return status === "UNKNOWN" ? "warning" : "progressing";
 }

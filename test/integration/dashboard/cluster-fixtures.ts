@@ -121,8 +121,9 @@ export const healthyCluster: ClusterView = {
     },
   },
   backups: {
-    schedule: "0 * * * *",
-    onVolume: { generation: 212, at: ago(1_400), entries: 1_840_220, bytes: 912e6, jobs: 2 },
+    schedule: { cron: "0 * * * *", timeZone: "UTC", nextAt: ago(-2_200) },
+    protection: condition("BackedUp", "True", "BackupSucceeded"),
+    onVolume: { id: "backup-212", at: ago(1_400), entries: 1_840_220, bytes: 912e6, jobs: 2 },
     lastRestore: { from: "backup-198", stateAt: ago(52_000), restoredAt: ago(50_000), automatic: true },
     inBucket: { at: ago(1_400), location: "s3://backups/orders/generation-212" },
   },

@@ -130,6 +130,15 @@ describe("a cluster's page", () => {
     await waitForText(main(), `Quorum margin${text}1 connected, 2 needed`);
   });
 
+  test("says first what a recovery returns, with and without the volume", async () => {
+    const backups = { ...healthyCluster.backups, runningSince: new Date().toISOString() };
+    await show(clusterPath, clusterMessages({ ...healthyCluster, backups }));
+    await waitForText(
+      region(page, "Backups"),
+      /A recovery returnsbackup-212.*Without the volume.*s3:.*ProtectedYes.*Running backup.*\(UTC\)Next:/,
+    );
+  });
+
   test("explains the last change of an autoscaled size", async () => {
     await show(clusterPath, clusterMessages(healthyCluster));
     await waitForText(region(page, "Autoscaling"), "61% of its capacity");
@@ -152,6 +161,32 @@ describe("a job's page", () => {
     expect(await main().getByRole("status").first().textContent()).toMatch(/Stable.*Falling behind/);
     expect(await region(page, "Load").getByRole("figure").first().textContent()).toMatch(/In 310\/s.*Out 96\/s/);
     await waitForText(main(), "12 in “sliding-window-prepare”");
+  });
+
+  test("shows no throughput for a job that no longer runs, and collects no samples", async () => {
+    const stopped = { ...overloadedGraph, note: "The engine reports no metrics." };
+    await show(jobPath, jobMessages(stableJob, ready(stopped)));
+    expect(await region(page, "Load").getByRole("figure").first().textContent()).not.toMatch(/\d/);
+    server.send({ type: "live", part: ready({ ...stopped, history: [] }) });
+    await waitForText(region(page, "Load"), "The engine reports no value");
+    expect(await region(page, "Load").textContent()).not.toContain("Collecting");
+  });
+
+  test("shows a failed preparation as stalled, and the job's warnings", async () => {
+    const steps = [{ title: "Prepare", state: "stalled", detail: "a JAR" }] as const;
+    const rollout = { title: "Deploying revision 1", startedAt: new Date().toISOString(), steps };
+    const warnings = [{ reason: "ResultsMayChange", message: "a restart repeats items" }];
+    await show(jobPath, jobMessages({ ...stableJob, rollout, warnings, lastSnapshot: undefined }, { state: "loading" }));
+    expect(await region(page, rollout.title).locator("[aria-current=step]").textContent()).toBe("PrepareStalled");
+    await waitForText(region(page, "Warnings"), "a restart repeats items");
+    expect(await region(page, "Snapshots").textContent()).not.toContain("guarantee");
+  });
+
+  test("clips no stage's name", async () => {
+    await show(jobPath, overloadedJob);
+    await page.getByRole("button", { name: "Slow stage score" }).waitFor();
+    const clipped = "[...document.querySelectorAll('.vertex-name')].map((e) => e.scrollWidth > e.clientWidth)";
+    expect(await page.evaluate(clipped)).toEqual(overloadedGraph.vertices.map(() => false));
   });
 
   test("says that the job is falling behind while there is no graph to show it", async () => {

@@ -6,11 +6,10 @@ import { Panel } from "../components/panel.tsx";
 import { Age, Ago } from "../components/time.tsx";
 import { formatInteger } from "../model/format.ts";
 
-export function BackupsPanel({
-  backups: { schedule, onVolume, inBucket, failure, lastRestore },
-}: {
-  readonly backups: BackupsView;
-}) {
+const answers = { True: "Yes", False: "No", Unknown: "Not confirmed" } as const;
+
+export function BackupsPanel({ backups }: { readonly backups: BackupsView }) {
+  const { schedule, protection, runningSince, onVolume, inBucket, failure, lastRestore } = backups;
   return (
     <Panel title="Backups">
       {failure && (
@@ -27,22 +26,31 @@ export function BackupsPanel({
         </Notice>
       )}
       <dl class="panel-body facts">
-        <Fact label="Schedule">
-          {schedule ? (
-            <code>{schedule}</code>
-          ) : (
+        <Fact label="A recovery returns">{onVolume ? <VolumeBackup backup={onVolume} /> : inBucket ? "The copy in the bucket" : "Nothing yet"}</Fact>
+        <Fact label="Without the volume">
+          {inBucket ? (
             <>
-              None. Set <code>spec.backup.schedule</code> to add one.
+              The state of <Ago at={inBucket.at} />
+              <p class="muted small">{inBucket.location}</p>
             </>
+          ) : (
+            "Nothing, because no bucket has a copy"
           )}
         </Fact>
-        <Fact label="On volume">{onVolume ? <VolumeBackup backup={onVolume} /> : "No backup yet"}</Fact>
-        {inBucket && (
-          <Fact label="In bucket">
-            <Ago at={inBucket.at} />
-            <p class="muted small">{inBucket.location}</p>
+        {protection && (
+          <Fact label="Protected">
+            {answers[protection.status]}
+            {protection.status !== "True" && !failure && <p class="muted small">{protection.message}</p>}
           </Fact>
         )}
+        {runningSince && (
+          <Fact label="Running backup">
+            Started <Ago at={runningSince} />
+          </Fact>
+        )}
+        <Fact label="Schedule">
+          <Schedule schedule={schedule} />
+        </Fact>
         {lastRestore && (
           <Fact label="Last restore">
             <Ago at={lastRestore.restoredAt} />, from {lastRestore.from}
@@ -57,11 +65,22 @@ export function BackupsPanel({
   );
 }
 
-function VolumeBackup({ backup }: { readonly backup: NonNullable<BackupsView["onVolume"]> }) {
-  const { generation, at, entries, bytes, jobs } = backup;
+function Schedule({ schedule }: Pick<BackupsView, "schedule">) {
+  if (!schedule) return <>None</>;
+  const { cron, timeZone, nextAt } = schedule;
   return (
     <>
-      <Ago at={at} />, generation {generation}
+      <code>{cron}</code> ({timeZone})
+      {nextAt && <p class="muted small">Next: {new Date(nextAt).toLocaleString(undefined, { timeZoneName: "short" })}</p>}
+    </>
+  );
+}
+
+function VolumeBackup({ backup }: { readonly backup: NonNullable<BackupsView["onVolume"]> }) {
+  const { id, at, entries, bytes, jobs } = backup;
+  return (
+    <>
+      {id}, with the state of <Ago at={at} />
       <p class="muted small">
         {formatInteger(entries)} {entries === 1 ? "entry" : "entries"}, {formatShortSize(bytes)},{" "}
         {formatCount(jobs, "job")}

@@ -7,12 +7,15 @@ import { Age, Ago } from "./time.tsx";
 const appearances = {
   done: { icon: "healthy", label: "Done" },
   current: { icon: "progressing", label: "In progress" },
+  stalled: { icon: "problem", label: "Stalled" },
   pending: { icon: "pending", label: "Pending" },
 } as const;
 
+const isCurrent = ({ state }: Pick<OperationStep, "state">) => state === "current" || state === "stalled";
+
 /** An operation of a cluster or a rollout of a job, as a row of steps. */
 export function Operation({ operation: { title, startedAt, steps } }: { readonly operation: OperationView }) {
-  const current = steps.find(({ state }) => state === "current");
+  const current = steps.find(isCurrent);
   return (
     <Panel
       title={title}
@@ -38,7 +41,7 @@ export function Operation({ operation: { title, startedAt, steps } }: { readonly
 function Step({ step: { title, state, since } }: { readonly step: OperationStep }) {
   const { icon, label } = appearances[state];
   return (
-    <li class={`step step-${state}`} aria-current={state === "current" ? "step" : undefined}>
+    <li class={`step step-${state}`} aria-current={isCurrent({ state }) ? "step" : undefined}>
       <Icon name={icon} />
       <div>
         <p class="step-title">{title}</p>

@@ -52,6 +52,15 @@ function Job({ job, state }: { readonly job: JobView; readonly state: Latest<Job
       {leadsWithError && <LastError error={lastError} />}
       <Blockers blockers={job.blockers} severity={row.severity} />
       {row.summary && !isExplained && <Notice tone={row.severity} title={row.summary} />}
+      {job.warnings && (
+        <section class="stack" aria-label="Warnings">
+          {job.warnings.map(({ reason, message }) => (
+            <Notice key={message} tone="warning" title={reason}>
+              <p>{message}</p>
+            </Notice>
+          ))}
+        </section>
+      )}
       <LiveLoad part={state.live?.part} stages={job.stages} />
       <div class="columns">
         <div class="column">

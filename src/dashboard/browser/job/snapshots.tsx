@@ -5,13 +5,15 @@ import { Panel } from "../components/panel.tsx";
 import { Ago } from "../components/time.tsx";
 import { formatMillis } from "../model/format.ts";
 
-export function SnapshotsPanel({ job: { row, lastSnapshot, snapshotCopies } }: { readonly job: JobView }) {
+export function SnapshotsPanel({ job }: { readonly job: JobView }) {
+  const { row, lastSnapshot, takesNoSnapshots, snapshotCopies } = job;
+  const none = takesNoSnapshots ? "None, because the job has no processing guarantee" : "None yet";
   if (!row.managed) return null;
   return (
     <Panel title="Snapshots" aside="Refreshed every five minutes">
       <dl class="panel-body facts">
         <Fact label="Latest">
-          {lastSnapshot ? <Ago at={lastSnapshot.completedAt} /> : "None yet. Snapshots need a processing guarantee."}
+          {lastSnapshot ? <Ago at={lastSnapshot.completedAt} /> : none}
         </Fact>
         <Fact label="Size">{lastSnapshot && formatShortSize(lastSnapshot.bytes)}</Fact>
         <Fact label="Duration">{lastSnapshot && formatMillis(lastSnapshot.durationMillis)}</Fact>

@@ -91,7 +91,7 @@ describe("a script that changes data", () => {
 
   test("gets no command that would cancel a job", async () => {
     const { code, errors } = await submit(`DELETE FROM a; ${job}; DROP JOB j`);
-    expect([code, pasted(errors)]).toEqual([2, []]);
+    expect([code, pasted(errors)]).toEqual([2, ["jet sql orders -n shop\nDELETE FROM a;\n"]]);
   });
 });
 

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import { clusterView } from "../../../../src/dashboard/views/cluster-view.ts";
-import { autoscaledCluster, cluster, clusterWithLostState } from "../../cli/cluster-fixture.ts";
+import { autoscaledCluster, cluster, clusterWithLostState, condition } from "../../cli/cluster-fixture.ts";
 import { presenter } from "./presenter-fixture.ts";
 
 const view = (shown: JetCluster) =>
@@ -38,4 +38,11 @@ test("an autoscaled cluster shows the chosen size and what limits it", () => {
     row: { desiredMembers: 5 },
     autoscaling: { settings: "Automatic, 3 to 9 members", reason: "HotKey", needsUser: true, lastChange: { to: 5 } },
   });
+});
+
+test("a start does not show its missing members as a problem", () => {
+  const operation = { kind: "Start", from: 0, to: 3, step: "Joining", startedAt: "" };
+  const conditions = [condition("Ready", "False", "Starting"), condition("QuorumMet", "False", "TooFewMembers")];
+  const shown = view(cluster("orders", { operation, conditions, quorum: { base: 3, needed: 2, live: 0 } }));
+  expect(shown).toMatchObject({ quorum: undefined, risks: [], conditions: [{}, { needsAttention: false }] });
 });

@@ -3,7 +3,7 @@ import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluste
 import type { OperationView } from "../../../../src/dashboard/api-types.ts";
 import { operationView, rolloutView } from "../../../../src/dashboard/views/operation-steps.ts";
 import { cluster } from "../../cli/cluster-fixture.ts";
-import { since } from "../../cli/jetjob/job-fixture.ts";
+import { jetJob, stalledStatus, since } from "../../cli/jetjob/job-fixture.ts";
 import { presenter } from "./presenter-fixture.ts";
 
 const outline = ({ steps }: OperationView) =>
@@ -41,5 +41,17 @@ test.each([
   ["Rollback", "Canceling", "done current pending pending"],
 ])("a rollout of kind %s in step %s is shown as %s", (kind, step, expected) => {
   const rollout = { kind, step, revision: 5, startedAt: since, stepStartedAt: since };
-  expect(outline(rolloutView(rollout, presenter))).toBe(expected);
+  expect(outline(rolloutView(jetJob("fraud"), rollout, presenter))).toBe(expected);
+});
+
+test("a rollout that needs the user is not in progress", () => {
+  const rollout = { kind: "Deploy", revision: 1, step: "Preparing", startedAt: "", stepStartedAt: "" };
+  const job = jetJob("fraud", stalledStatus("PreparationFailed"));
+  expect(rolloutView(job, rollout, presenter).steps[0]?.state).toBe("stalled");
+});
+
+test("while the members of a start join, they are the progress, and not the entries that are being verified", () => {
+  const progress = { step: "reading back", entries: 7, entriesTotal: 10, bytes: 1, bytesPerSecond: 1 };
+  const operation = { kind: "Start", from: 0, to: 3, step: "Joining", startedAt: "", progress };
+  expect(operationView(cluster("orders"), operation, presenter).steps[0]?.progress?.unit).toBe("members");
 });

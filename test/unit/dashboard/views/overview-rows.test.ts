@@ -1,3 +1,4 @@
+import { markOutdated } from "../../../../src/views/outdated-status.ts";
 import { expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import type { JetJobStatus } from "../../../../src/api/jetjob/jet-job.ts";
@@ -85,5 +86,24 @@ test("a red row is called neither Ready nor Stable", () => {
   const jetJobs = [jetJob("fraud", { conditions, flow: { state: "Blocked" } })];
   expect(jobRows({ cluster: undefined, jetJobs }, presenter)).toMatchObject([
     { severity: "problem", status: "SnapshotsOverdue", data: "Blocked" },
+  ]);
+});
+
+test("a stopped cluster lists and counts its saved jobs", () => {
+  const savedJobs = [{ id: jobId }, { id: "0a1b-2c3d-4e5f-0002", name: "ingest_trades" }];
+  const objects = { cluster: cluster("orders", { jobs: [], jobsSummary: "0/0", savedJobs }), jetJobs: [jetJob("fraud")] };
+  expect(jobRows(objects, presenter)).toMatchObject([
+    { name: "fraud" },
+    { name: "ingest_trades", status: "SAVED", severity: "idle" },
+  ]);
+  expect(clusterRow(objects.cluster, presenter, objects.jetJobs)).toMatchObject({ runningJobs: 0, totalJobs: 2 });
+});
+
+test("no job is green without an operator, and a failed preparation is not called progress", () => {
+  const running = cluster("orders", { jobs: [{ id: "1", status: "RUNNING" }] });
+  const outdated = markOutdated(running, { observed: "no operator runs", since });
+  expect(jobRows({ cluster: outdated, jetJobs: [jetJob("fraud", stalledStatus("PreparationFailed"))] }, presenter)).toMatchObject([
+    { status: "PreparationFailed", severity: "problem" },
+    { status: "RUNNING", severity: "warning" },
   ]);
 });

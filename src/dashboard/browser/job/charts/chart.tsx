@@ -8,15 +8,17 @@ import { type ChartDefinition, chartHeight, plotData, plotOptions } from "./plot
 interface ChartProps {
   readonly definition: ChartDefinition;
   readonly history: readonly TimedLoad[];
+  /** False while the engine reports nothing, so that the last sample is not the present. */
+  readonly isMeasured: boolean;
 }
 
 /** A chart over time. Its caption has the latest values, or those under the pointer. */
-export function Chart({ definition, history }: ChartProps) {
+export function Chart({ definition, history, isMeasured }: ChartProps) {
   const { title, series, format } = definition;
   const [pointedIndex, setPointedIndex] = useState<number | undefined>(undefined);
   const ref = usePlot(definition, history, setPointedIndex);
   const pointed = pointedIndex === undefined ? undefined : history[pointedIndex];
-  const shown = pointed ?? history.at(-1);
+  const shown = pointed ?? (isMeasured ? history.at(-1) : undefined);
   const isEmpty = history.every(({ load }) => series.every(({ field }) => load[field] === undefined));
   return (
     <figure class="chart">
@@ -32,7 +34,7 @@ export function Chart({ definition, history }: ChartProps) {
       </figcaption>
       <div ref={ref} class="plot" aria-hidden="true" />
       {isEmpty && (
-        <p class="chart-empty">{history.length < 2 ? "Collecting samples…" : "The engine reports no value."}</p>
+        <p class="chart-empty">{isMeasured && history.length < 2 ? "Collecting samples…" : "The engine reports no value."}</p>
       )}
     </figure>
   );

@@ -6,7 +6,7 @@ import { vertexSize } from "./layout.ts";
 const { width, height } = vertexSize;
 const padding = 12;
 const inner = width - 2 * padding;
-const maxNameLength = 19;
+const maxNameLength = 17;
 
 interface VertexProps {
   readonly vertex: VertexView;
@@ -54,12 +54,10 @@ function shorten(name: string): string {
 function Heading({ vertex: { name, parallelism } }: { readonly vertex: VertexView }) {
   return (
     <>
-      {/* The inner SVG clips a name whose letters are unusually wide. */}
-      <svg x={padding} width={inner - 20} height={32} aria-hidden="true">
-        <text class="vertex-name" y={22}>
-          {shorten(name)}
-        </text>
-      </svg>
+      {/* Unlike SVG text, this ends a name whose letters are unusually wide with an ellipsis. */}
+      <foreignObject x={padding} y={8} width={inner - 20} height={20}>
+        <div class="vertex-name">{shorten(name)}</div>
+      </foreignObject>
       <text class="vertex-label" x={width - padding} y={22} text-anchor="end">
         {parallelism !== undefined && `×${parallelism}`}
       </text>

@@ -1,3 +1,4 @@
+import { isStateOnVolumeOnly } from "../../model/archive/restore-request-annotation.ts";
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
@@ -7,7 +8,7 @@ import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import { archiveBytesPerSecond } from "../conditions/lossless-ready-in-archive-mode.ts";
 
-export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "archive" | "lastRestore"> {
+export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "archive" | "lastRestore" | "savedJobs"> {
   // For a running cluster, users take this for the point that they can go back to.
   const copy = ledger?.stopped || ledger?.operation ? ledger.archive : lastGoodCopy(ledger);
   if (!ledger || !copy) return {};
@@ -18,6 +19,7 @@ export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "a
   const verifiedAt = live ? new Date(Date.parse(at) + (millis ?? 0)).toISOString() : at;
   return {
     ...restored,
+    ...savedJobs(ledger),
     archive: {
       generation,
       digest,
@@ -33,6 +35,14 @@ export function archiveStatus({ ledger }: Assessment): Pick<JetClusterStatus, "a
       ...(rate !== undefined && { bytesPerSecond: rate }),
     },
   };
+}
+
+function savedJobs(ledger: Ledger): Pick<JetClusterStatus, "savedJobs"> {
+  const isUsed = isStateOnVolumeOnly(ledger) && (ledger.stopped?.lossless ?? ledger.operation?.archive);
+  const jobs = (isUsed ? (ledger.archive?.jobs ?? []) : [])
+    .slice(0, statusLimit.jobs)
+    .map(({ id, name }) => ({ id, ...(name !== undefined && { name: truncateText(name, statusLimit.name) }) }));
+  return jobs.length > 0 ? { savedJobs: jobs } : {};
 }
 
 function lastRestore({ source, generation, stateAt, at, automatic, skipped }: NonNullable<Ledger["restored"]>) {

@@ -46,6 +46,10 @@ test.each(["fraud", "Fraud Scores"])("finds the job of a JetJob with spec.jobNam
   expect(task).toMatchObject({ name: "Fraud Scores", target: "fraud.backup-3-3333333333333333" });
 });
 
+test("needs --as for a job whose name cannot name a snapshot", async () => {
+  expect(await restore(succeeds, "--job=ä")).toMatchObject({ code: 2, errors: naming("--as"), job: undefined });
+});
+
 test("restores a map with any name, without changing the JetCluster", async () => {
   const name = "--a $$(HOME) s3://b";
   const result = await restore(succeeds, `--map=${name}`, "--as=copy", "--replace");
@@ -188,8 +192,7 @@ test.each([
   "--bucket-of=-",
   "--map=a --job=b",
   "--job=a --replace",
-  "--job=ä",
-  "--map=a --as=__jet.records",
+    "--map=a --as=__jet.records",
   "--map=a --suspend-jobs",
   "--map=a --new-volume",
   "--map=a --bucket-of=- --from=volume",
