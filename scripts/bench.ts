@@ -29,7 +29,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- restore-map [--rounds=…] [--megabytes=…]`
  * - `npm run bench -- migration [--rounds=…] [--entries=…]`
  * - `npm run bench -- results [--rounds=…]`
- * - `npm run bench -- save [--against=COMMIT] [--rounds=…] [--entries=…]`
+ * - `npm run bench -- save [--against=COMMIT] [--rounds=…] [--workloads=1000x100,1000x100+ttl]`
  * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
  * [--profile=DIRECTORY]`
  * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`

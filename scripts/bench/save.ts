@@ -10,32 +10,33 @@ import { inNetworkNamespace } from "../isolated.ts";
 import { command } from "../stages.ts";
 import { engineVersion } from "./archive-results.ts";
 import { parsePositiveInteger } from "./arguments.ts";
+import { parseWorkload, type Workload } from "./save-workload.ts";
 
 export interface SaveBenchmark {
   /** Holds the copies, and the bundles in `earlier` and `current`. */
   readonly directory: string;
   readonly against: string;
   readonly rounds: number;
-  readonly entries: number;
+  readonly workloads: readonly Workload[];
 }
 
 /**
- * Compares the save of a large map without expiring entries with that of an earlier commit, by default 0.5.0.
- * @throws StageFailed if the target is missed; RangeError for an invalid argument
+ * Compares a save and a restore with those of an earlier commit, by default 0.6.0.
+ * @throws StageFailed if a restore has the wrong content; RangeError for an invalid argument
  */
 export async function benchSave(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const { values } = parseArgs({
     args: [...argv],
     options: {
-      against: { type: "string", default: "8b0364fd" },
-      rounds: { type: "string", default: "7" },
-      entries: { type: "string", default: "1000000" },
+      against: { type: "string", default: "835acd9c" },
+      rounds: { type: "string", default: "3" },
+      workloads: { type: "string", default: "1000000x100,3000x100000,1000000x100+ttl" },
     },
   });
   const task: SaveBenchmark = {
     against: values.against,
     rounds: parsePositiveInteger("rounds", values.rounds),
-    entries: parsePositiveInteger("entries", values.entries),
+    workloads: values.workloads.split(",").map(parseWorkload),
     directory: mkdtempSync(join(tmpdir(), "bench-save-")),
   };
   try {

@@ -1,38 +1,47 @@
-import type { ExpiringEntry, RawEntry } from "../../engine/maps/client.ts";
+/** Reads the lifetimes with which the values of expiring entries begin. src/engine/protocol/packed-entries.ts writes them. */
+
+import { toDataView } from "../../engine/protocol/fast-buffer-copy.ts";
+import {
+  type ExpiringEntry,
+  lifetimeBytes,
+  maxLifetimeMillis,
+  type PackedEntries,
+} from "../../engine/protocol/packed-entries.ts";
+import type { RawEntry } from "../../engine/protocol/serialized-entries.ts";
 import { DamagedFileError } from "./errors.ts";
-
-/**
- * The size of the prefix of an expiring entry's value. It holds the remaining time to live and the maximum idle time in
- * milliseconds, where 0 means unlimited.
- */
-const expiryPrefixBytes = 16;
-/** More than 8,000 years. Durations are capped because the engine adds the current time to them. */
-const maxExpiryMillis = 2 ** 48;
-
-/** Encodes an entry for a file by prefixing its value with its expiry settings. */
-export function encodeExpiring({ key, value, expiry }: ExpiringEntry): RawEntry {
-  const head = Buffer.alloc(expiryPrefixBytes);
-  head.writeBigUInt64LE(BigInt(Math.min(expiry.ttlMillis, maxExpiryMillis)), 0);
-  head.writeBigUInt64LE(BigInt(Math.min(expiry.maxIdleMillis, maxExpiryMillis)), 8);
-  return { key, value: Buffer.concat([head, value]) };
-}
 
 /**
  * @param file names the file in errors
  * @throws DamagedFileError
  */
 export function decodeExpiring(file: string, { key, value }: RawEntry): ExpiringEntry {
-  const [ttlMillis, maxIdleMillis] =
-    value.length < expiryPrefixBytes ? [-1, -1] : [readDuration(value, 0), readDuration(value, 8)];
-  if (ttlMillis < 0 || maxIdleMillis < 0) {
-    const found = value.toString("hex", 0, expiryPrefixBytes);
-    throw new DamagedFileError(file, { offset: 0, found, expected: "the time to live of an entry" });
-  }
-  return { key, value: value.subarray(expiryPrefixBytes), expiry: { ttlMillis, maxIdleMillis } };
+  const view = toDataView(value);
+  if (!hasLifetime(view, 0, value.length)) throw damage(file, value);
+  return {
+    key,
+    value: value.subarray(lifetimeBytes),
+    expiry: { ttlMillis: millisAt(view, 0), maxIdleMillis: millisAt(view, 8) },
+  };
 }
 
-/** Returns -1 for a duration that `encodeExpiring` cannot have written. */
-function readDuration(bytes: Buffer, at: number): number {
-  const number = Number(bytes.readBigUInt64LE(at));
-  return number <= maxExpiryMillis ? number : -1;
+/** @throws DamagedFileError */
+export function requireLifetimes(file: string, entries: PackedEntries): void {
+  const view = toDataView(entries.frames);
+  for (const places = entries.places(); places.next(); ) {
+    const { valueStart, valueEnd } = places;
+    if (!hasLifetime(view, valueStart, valueEnd)) throw damage(file, entries.frames.subarray(valueStart, valueEnd));
+  }
+}
+
+function hasLifetime(view: DataView, start: number, end: number): boolean {
+  return (
+    end - start >= lifetimeBytes && Math.max(millisAt(view, start), millisAt(view, start + 8)) <= maxLifetimeMillis
+  );
+}
+
+const millisAt = (view: DataView, at: number) => view.getUint32(at + 4, true) * 2 ** 32 + view.getUint32(at, true);
+
+function damage(file: string, value: Buffer): DamagedFileError {
+  const found = value.toString("hex", 0, lifetimeBytes);
+  return new DamagedFileError(file, { offset: 0, found, expected: "the time to live of an entry" });
 }

@@ -24,8 +24,6 @@ const maxNameBytes = 65_535;
 
 export const recordHeadBytes = 24;
 export const footerPayloadBytes = 48;
-/** The size of the two length fields that precede each key. */
-export const entryHeadBytes = 8;
 /**
  * The maximum combined size of an entry's key and value, in bytes. Larger entries are rejected. The engine's practical
  * limit is much lower.

@@ -1,6 +1,7 @@
 import type { EntryCursor } from "../../engine/maps/client.ts";
-import { ByteCopier, toDataView } from "./fast-buffer-copy.ts";
-import { type Entries, entryHeadBytes, type FileTotals, maxEntryBytes } from "./map-file-binary-layout.ts";
+import { ByteCopier, toDataView } from "../../engine/protocol/fast-buffer-copy.ts";
+import { entryHeadBytes } from "../../engine/protocol/packed-entries.ts";
+import { type Entries, type FileTotals, maxEntryBytes } from "./map-file-binary-layout.ts";
 import type { BlockFile } from "./write-compressed-blocks.ts";
 
 /** Packs entries into the blocks of one file. Each call of `add` must be awaited before the next one. */

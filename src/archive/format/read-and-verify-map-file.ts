@@ -2,6 +2,7 @@
 
 import { type FileHandle, open } from "node:fs/promises";
 import { releaseMemory } from "../../engine/free-buffer-memory.ts";
+import { entryHeadBytes, PackedEntries } from "../../engine/protocol/packed-entries.ts";
 import { prefetchInOrder } from "../async/prefetch.ts";
 import { decompress } from "./compression.ts";
 import { DamagedFileError, ioError, WrongFileError } from "./errors.ts";
@@ -11,9 +12,6 @@ import {
   checkHeader,
   decodeFooter,
   decodeRecordHead,
-  type Entries,
-  type Entry,
-  entryHeadBytes,
   type FileTotals,
   footerPayloadBytes,
   headerLength,
@@ -31,10 +29,7 @@ export interface BlockCounts {
 }
 
 /** The entries of one block. They are created lazily as views of the block's buffer, which is released on disposal. */
-export interface BlockEntries extends Entries, Disposable {
-  /** The total size of the keys and values. */
-  readonly bytes: number;
-}
+export type BlockEntries = PackedEntries;
 
 /**
  * Yields the entries block by block, in the order in which they were written. Each block is verified before it is
@@ -314,48 +309,12 @@ class BlockReader {
 }
 
 function parseEntries(raw: Buffer): Unpacked<BlockEntries> | undefined {
-  const counted = countEntries(raw);
-  if (!counted) return undefined;
-  const { entries: length, bytes } = counted.content;
-  return {
-    entries: length,
-    content: {
-      length,
-      bytes,
-      [Symbol.iterator]: () => iterateEntries(raw),
-      [Symbol.dispose]: () => releaseMemory(raw),
-    },
-  };
+  const content = PackedEntries.parse(raw);
+  return content && { entries: content.length, content };
 }
 
 function countEntriesAndRelease(raw: Buffer): Unpacked<BlockCounts> | undefined {
-  const counted = countEntries(raw);
+  const { length: entries, bytes = 0 } = PackedEntries.parse(raw) ?? {};
   releaseMemory(raw);
-  return counted;
-}
-
-/** @param raw a complete block whose entry lengths have been validated */
-function* iterateEntries(raw: Buffer): Generator<Entry, void, void> {
-  const lengths = new DataView(raw.buffer, raw.byteOffset, raw.length);
-  for (let at = 0; at < raw.length; ) {
-    const keyStart = at + entryHeadBytes;
-    const valueStart = keyStart + lengths.getUint32(at, true);
-    const end = valueStart + lengths.getUint32(at + 4, true);
-    yield { key: raw.subarray(keyStart, valueStart), value: raw.subarray(valueStart, end) };
-    at = end;
-  }
-}
-
-/** @returns undefined if an entry's length points beyond the end of the block */
-function countEntries(raw: Buffer): Unpacked<BlockCounts> | undefined {
-  const lengths = new DataView(raw.buffer, raw.byteOffset, raw.length);
-  // Read the length only once, because the access is slower for buffers that can be detached.
-  const end = raw.length;
-  let entries = 0;
-  let at = 0;
-  for (; at < end; entries++) {
-    if (end - at < entryHeadBytes) return undefined;
-    at += entryHeadBytes + lengths.getUint32(at, true) + lengths.getUint32(at + 4, true);
-  }
-  return at === end ? { entries, content: { entries, bytes: end - entries * entryHeadBytes } } : undefined;
+  return entries === undefined ? undefined : { entries, content: { entries, bytes } };
 }

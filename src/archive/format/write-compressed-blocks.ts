@@ -6,6 +6,7 @@
 import { type FileHandle, open, rm } from "node:fs/promises";
 import { crc32 } from "node:zlib";
 import { releaseMemory } from "../../engine/free-buffer-memory.ts";
+import { entryHeadBytes } from "../../engine/protocol/packed-entries.ts";
 import { Compressor } from "./compression.ts";
 import { type ArchiveError, ioError } from "./errors.ts";
 import { FileDigests, type NewFileDigest } from "./file-digests.ts";
@@ -14,7 +15,6 @@ import {
   encodeFooter,
   encodeHeader,
   encodeRecordHead,
-  entryHeadBytes,
   type FileTotals,
   type MapFileHeader,
 } from "./map-file-binary-layout.ts";

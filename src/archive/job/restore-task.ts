@@ -3,7 +3,7 @@ import { ProgressMeter } from "../cluster/progress-meter.ts";
 import type { Manifest } from "../format/manifest.ts";
 import { type Restored, restoreCluster } from "../restore/restore.ts";
 import { requireNewestCopy } from "../volume/unrecorded-copy.ts";
-import { openGeneration } from "../volume/verified-generations.ts";
+import { openGeneration, openManifest } from "../volume/verified-generations.ts";
 import type { RestoreTask } from "./arguments.ts";
 import {
   type ArchiveJobResult,
@@ -16,8 +16,8 @@ import { streamCounts } from "./concurrency-limits.ts";
 import type { TaskContext } from "./save-task.ts";
 
 /**
- * Opens exactly the archive that was recorded at save time, verifies all of it, and then restores it into the cluster.
- * It can be repeated after a failure at any point, and it starts no jobs. A `check` task ends after the verification.
+ * Opens exactly the archive that was recorded at save time, and restores it into the cluster while it verifies it.
+ * It can be repeated after a failure at any point, and it starts no jobs. A `check` task only verifies it.
  * @throws ArchiveError, ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError
  */
 export async function runRestoreTask(
@@ -29,7 +29,9 @@ export async function runRestoreTask(
   const startedAt = performance.now();
   if (task.newestOf !== undefined) await requireNewestCopy(directory, { uid: task.newestOf, nonce });
   let meter: ProgressMeter | undefined;
-  const generation = await openGeneration({ directory, owner }, requested, {
+  // Damage that appears halfway leaves only members without clients, but a MapStore would have received the writes.
+  const open: typeof openGeneration = task.kind === "check" || include.length > 0 ? openGeneration : openManifest;
+  const generation = await open({ directory, owner }, requested, {
     signal,
     onFound: (manifest) => {
       meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);

@@ -1,6 +1,7 @@
 import { join } from "node:path";
 import type { ClusterMaps } from "../../engine/maps/client.ts";
-import { decodeExpiring } from "../format/expiring-entry-encoding.ts";
+import { inParallel } from "../async/parallel.ts";
+import { decodeExpiring, requireLifetimes } from "../format/expiring-entry-encoding.ts";
 import type { ArchivedStructure } from "../format/manifest.ts";
 import { readMapFile } from "../format/read-and-verify-map-file.ts";
 
@@ -28,4 +29,32 @@ export async function loadExpiring(
       meter.add({ entries: entries.length, bytes: entries.bytes });
     }
   }
+}
+
+/**
+ * Like `loadExpiring`, in batches if the engine has them. A batch is a merge, which listeners and MapStores would notice,
+ * so it suits only a cluster that has no clients yet.
+ * @throws EngineError, MalformedError, NoAnswerError, ArchiveError
+ */
+export async function loadExpiringInBatches(
+  maps: ClusterMaps,
+  saved: ArchivedStructure,
+  options: LoadOptions,
+): Promise<void> {
+  const { name, files } = saved;
+  const { generation, streams, meter, renew, hasStore } = options;
+  const writer = renew || hasStore?.(name) ? undefined : await maps.expiringWriter(name);
+  if (!writer) return loadExpiring(maps, saved, options);
+  const tasks = files.map((file) => async (signal: AbortSignal) => {
+    const path = join(generation.directory, file.path);
+    const expected = { nonce: generation.manifest.generation.nonce, map: name, ...file };
+    for await (using entries of readMapFile(path, expected, generation.digests)) {
+      signal.throwIfAborted();
+      requireLifetimes(path, entries);
+      await writer.add(entries);
+      meter.add({ entries: entries.length, bytes: entries.bytes });
+    }
+  });
+  await inParallel(tasks, streams, options.signal);
+  await writer.finish();
 }

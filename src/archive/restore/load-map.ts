@@ -8,7 +8,7 @@ import { needsProxyOnRestore } from "../cluster/select-archive-contents.ts";
 import { ContentChecksum } from "../format/content-checksum.ts";
 import { type ArchivedMap, expiringKind } from "../format/manifest.ts";
 import { readMapFile } from "../format/read-and-verify-map-file.ts";
-import { loadExpiring } from "./load-expiring-entries.ts";
+import { loadExpiringInBatches } from "./load-expiring-entries.ts";
 import type { LoadOptions } from "./load-options.ts";
 
 export interface LoadTarget {
@@ -40,7 +40,7 @@ export async function loadMap(
   // that was configured after the save.
   if (entries === 0) return;
   const { content, partitions } = await writeFiles(maps, map, options, target);
-  if (expiring) await loadExpiring(maps, expiring, options);
+  if (expiring) await loadExpiringInBatches(maps, expiring, options);
   const found = await maps.size(name);
   const hasExpectedSize = found === entries || (expiring && found < entries && found >= map.entries);
   const expectedMap = { ...map, name, entries };

@@ -9,6 +9,7 @@ export interface LoadOptions {
   readonly signal: AbortSignal;
   readonly meter: ProgressMeter;
   readonly target: RestoreTarget;
+  hasStore?(map: string): boolean;
   /** Converts serialized user data to the form that this cluster would write. Undefined if no conversion is needed. */
   readonly renew?: ((data: Buffer) => Buffer) | undefined;
 }

@@ -98,7 +98,8 @@ export async function restoreInto(
   const renew = isPlatform(engineVersion) && !isPlatform(manifest.engine.version) ? withPlatformDates : undefined;
   const meter = new ProgressMeter("restoring", total, onProgress);
   const target = { members: request.size ?? cluster.access.members.length, mostQuorum };
-  const options = { generation, streams, target, renew, signal, meter };
+  const hasStore = (map: string) => hasMapStore(request.mapStores, map);
+  const options = { generation, streams, target, renew, hasStore, signal, meter };
   await (exported ? requireNoJobs(cluster) : requireOnlyArchivedJobs(cluster, options));
   // Register the schemas before writing any value that needs them.
   for (const schema of manifest.schemas) await cluster.maps.addSchema(schema);

@@ -1,6 +1,6 @@
 import type { ClusterMaps } from "../../engine/maps/client.ts";
 import type { SizedMap } from "./copy-maps.ts";
-import { mayExpire, type SampleOptions } from "./expiry/sample-for-expiring-entries.ts";
+import { needsLifetimes, type SampleOptions } from "./expiry/sample-for-expiring-entries.ts";
 import type { Copier, MapCopy } from "./map-and-structure-copier.ts";
 
 /**
@@ -17,7 +17,7 @@ export async function copyLiveMaps(
   const copies = await copier.maps(chosen);
   for (const [index, map] of chosen.entries()) {
     const copy = copies[index];
-    if (!copy?.isSampled || !(await mayExpire(maps, map, options))) continue;
+    if (!copy?.isSampled || !(await needsLifetimes(maps, map, options))) continue;
     await copier.discard([copy.archived]);
     copies.splice(index, 1, ...(await copier.maps([map], { isSampled: false })));
   }

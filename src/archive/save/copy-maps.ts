@@ -7,7 +7,7 @@ import type { SelectedMap } from "../cluster/select-archive-contents.ts";
 import type { ArchivedFile } from "../format/manifest.ts";
 import { type CopyOptions, copyStream } from "./copy-batches-to-file.ts";
 import { copyByExpiry } from "./expiry/copy-expiring-entries.ts";
-import { largeEntryBytes, mayExpire } from "./expiry/sample-for-expiring-entries.ts";
+import { needsLifetimes } from "./expiry/sample-for-expiring-entries.ts";
 import { separateExpiring } from "./expiry/separate-expiring-entries.ts";
 
 export type SizedMap = SelectedMap & { readonly size: number };
@@ -77,8 +77,8 @@ export async function copyMaps(
     const onUnknown = () => {
       result.isSampled = true;
     };
-    const readSingly = (partition: number) => expiry.partition(partition);
-    const readInBulk = (partition: number) =>
+    const readWithExpiry = (partition: number) => expiry.partition(partition);
+    const readWithoutExpiry = (partition: number) =>
       separateExpiring(reader.partition(partition), { partition, expiry, isRunning, onUnknown });
     let expiring: Promise<boolean> | undefined;
     const copy = async (stream: number, signal: AbortSignal) => {
@@ -94,13 +94,11 @@ export async function copyMaps(
         result.files[stream] = await copyStream(readBatches(each, reader, limits), to(stream), { ...options, signal });
         return;
       }
-      expiring ??= mayExpire(maps, { name, size }, { ...options, expiresByDefault: skipsSampling, signal });
-      const [source, read, minEntryBytes] = (await expiring)
-        ? [expiry, readSingly, largeEntryBytes]
-        : [reader, readInBulk, 0];
+      expiring ??= needsLifetimes(maps, { name, size }, { ...options, expiresByDefault: skipsSampling, signal });
+      const [source, read] = (await expiring) ? [expiry, readWithExpiry] : [reader, readWithoutExpiry];
       const batches = readBatches(partitions.map(read), source, limits);
       const both = { permanent: to(stream), expiring: to(streams + stream) };
-      const files = await copyByExpiry(batches, both, { ...options, signal, minEntryBytes });
+      const files = await copyByExpiry(batches, both, { ...options, signal });
       result.files[stream] = files.permanent;
       if (files.expiring) result.expiring.push(files.expiring);
       result.expired += files.expired;

@@ -115,7 +115,7 @@ export async function tryPrune(
   }
 }
 
-/** A generation on the volume whose files and manifest have been verified. */
+/** A generation on the volume whose manifest has been verified. */
 export interface VerifiedGeneration extends Pick<Generation, "directory" | "digests"> {
   readonly manifest: Manifest;
 }
@@ -132,20 +132,31 @@ export async function findParentDirectory(volume: string, { number, nonce }: Arc
 }
 
 /**
+ * Opens exactly the recorded archive and verifies its manifest. `readMapFile` verifies each file as it reads it.
+ * @throws ArchiveError if the volume belongs to another cluster, or if the archive is missing or different
+ */
+export async function openManifest(
+  { directory, owner }: ArchiveVolume,
+  name: ArchiveName,
+): Promise<VerifiedGeneration & Generation> {
+  await checkVolume(directory, owner);
+  return await findGeneration(await findParentDirectory(directory, name), name);
+}
+
+/**
  * Opens exactly the recorded archive and verifies all of its bytes. It does not modify the volume.
  * @throws ArchiveError if the volume belongs to another cluster, or if the archive is missing, different or damaged
  */
 export async function openGeneration(
-  { directory, owner }: ArchiveVolume,
+  volume: ArchiveVolume,
   name: ArchiveName,
   options: VerifyOptions & {
     /** Called with the manifest before verification starts. */
     readonly onFound?: (manifest: Manifest) => void;
   } = {},
 ): Promise<VerifiedGeneration & Generation> {
-  await checkVolume(directory, owner);
-  const { manifest, ...generation } = await findGeneration(await findParentDirectory(directory, name), name);
-  options.onFound?.(manifest);
-  await requireVerified(generation, manifest, { ...options, wasVerified: true });
-  return { ...generation, manifest };
+  const generation = await openManifest(volume, name);
+  options.onFound?.(generation.manifest);
+  await requireVerified(generation, generation.manifest, { ...options, wasVerified: true });
+  return generation;
 }

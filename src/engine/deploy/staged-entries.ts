@@ -12,7 +12,8 @@ import {
   serializeString,
 } from "../protocol/hazelcast-serialization.ts";
 import { mapGet } from "../protocol/messages/cluster-and-jobs.ts";
-import { EntryList, mapKeys, mapRemove, mapService, putAll } from "../protocol/messages/maps.ts";
+import { EntryList } from "../protocol/messages/entry-list.ts";
+import { mapKeys, mapRemove, mapService, putAll } from "../protocol/messages/maps.ts";
 import { destroyProxy } from "../protocol/messages/non-map-structures.ts";
 import type { SerializedJob } from "../protocol/messages/submit-jobs.ts";
 import { preparationReport, stagingMap } from "./staging-reports.ts";

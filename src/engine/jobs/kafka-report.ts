@@ -7,7 +7,14 @@ import type { ProtocolSession } from "../protocol/authenticated-session.ts";
 import type { JobId } from "./job-id.ts";
 
 const section = z.object({ occasion: z.string(), at: z.number(), lines: z.array(z.string()) }).optional();
-const reportSchema = z.object({ lostInput: section, lostOutput: section, seek: section, readSinceSnapshot: section, retention: section, oldInput: section });
+const reportSchema = z.object({
+  lostInput: section,
+  lostOutput: section,
+  seek: section,
+  readSinceSnapshot: section,
+  retention: section,
+  oldInput: section,
+});
 
 export function fetchKafkaReport(session: ProtocolSession, id: JobId): Promise<KafkaReport | undefined> {
   return readReport(session, `kafka/${id}`, reportSchema);

@@ -27,7 +27,7 @@ import {
 import { destroyProxy, memberConfig } from "../protocol/messages/non-map-structures.ts";
 import { isNotTrusted, readClusterMetadata } from "../read-cluster-state-and-version.ts";
 import type { ClusterState } from "../rest/client.ts";
-import { isPlatform } from "../server-version.ts";
+import { isPlatform, isVersionAtLeast } from "../server-version.ts";
 import { type CopyLimits, defaultCopyLimits } from "./copy-limits.ts";
 import { type DirtyEntries, dirtyEntries } from "./count-write-behind-entries.ts";
 import { readJournal } from "./event-journals.ts";
@@ -47,7 +47,7 @@ export type { CompactSchema } from "../protocol/messages/compact-schemas.ts";
 export { type DistributedObject, mapService } from "../protocol/messages/maps.ts";
 export { isStructureKind, type StructureKind } from "../protocol/messages/non-map-structures.ts";
 export type { EntryCursor, OwnedEntries, RawEntries, RawEntry } from "../protocol/serialized-entries.ts";
-export type { EntriesByExpiry, ExpiringEntry } from "./expiring-entries.ts";
+export type { EntriesByExpiry } from "./expiring-entries.ts";
 export type { ClusterStructures, NamedStructure } from "./non-map-structures.ts";
 export type { ClusterView } from "./read-agreed-cluster-view.ts";
 export { ClusterNotWholeError } from "./read-agreed-cluster-view.ts";
@@ -94,6 +94,8 @@ export interface ClusterMaps {
   expiresOrEvicts(name: string): Promise<boolean>;
   reader(name: string): MapReader;
   writer(name: string): MapWriter;
+  /** Takes packed entries whose values begin with their lifetime. Undefined if the engine cannot write those in batches. */
+  expiringWriter(name: string): Promise<MapWriter | undefined>;
   readJournal(name: string): AsyncIterable<JournalPart>;
   /** Makes one small request, which throws the same EngineError as `readJournal` if the map has no event journal. */
   probeJournal(name: string): Promise<unknown>;
@@ -209,7 +211,8 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       ({ time }) => time,
       (error) => (isNotTrusted(error) ? Date.now() : Promise.reject(error)),
     );
-  const withoutAgent = new Set(cluster.isUnmanaged ? channels.all : []);
+  const unmanaged = cluster.isUnmanaged ? channels.all : [];
+  const withoutAgent = { keys: new Set(unmanaged), batches: new Set(unmanaged) };
   let config: Promise<string> | undefined;
   // A PASSIVE cluster rejects a request for a map's configuration, but returns the member's configuration.
   const cachedMemberConfig = () => {
@@ -239,6 +242,11 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       channels.any.request(mapExpiresOrEvicts(name)).catch((error) => isNotTrusted(error) || Promise.reject(error)),
     reader: (name) => createMapReader(target(name), batchBytes),
     writer: (name) => createMapWriter(target(name), cluster.limits),
+    async expiringWriter(name) {
+      if (!isVersionAtLeast(channels.any.peer.serverVersion, 5, 5)) return undefined;
+      const offset = (await now()) - performance.now();
+      return createMapWriter({ ...target(name), now: () => offset + performance.now() }, cluster.limits);
+    },
     readJournal: (name) => readJournalApart(cluster, name),
     probeJournal: (name) => channels.of(0).request(journalBounds(name, 0)),
     writeJournal: (owner, part) => channels.of(part.partition).request(writeJournal(owner, part)),

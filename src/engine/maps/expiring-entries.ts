@@ -1,22 +1,21 @@
 import { releaseMemory } from "../free-buffer-memory.ts";
 import { NoAnswerError, withLocation } from "../protocol/errors.ts";
-import { partitionForKey, readByteArray } from "../protocol/hazelcast-serialization.ts";
+import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
 import type { Channel } from "../protocol/long-lived-member-connection.ts";
 import type { Message } from "../protocol/message.ts";
 import {
   type EntryView,
-  type Expiry,
   entryViews,
   fetchKeys,
+  fetchWithExpiry,
   findExpiringKeys,
   putExpiring,
 } from "../protocol/messages/map-entry-expiry.ts";
 import { firstPointers, type IterationPointers } from "../protocol/messages/maps.ts";
+import { type ExpiringEntry, withLifetime } from "../protocol/packed-entries.ts";
 import type { RawEntries, RawEntry } from "../protocol/serialized-entries.ts";
 import { mapInBatches } from "../send-requests-in-batches.ts";
 import { BatchSizer } from "./batch-sizer.ts";
-
-export type ExpiringEntry = RawEntry & { readonly expiry: Expiry };
 
 /**
  * A batch of map entries, grouped by whether they expire. Disposing of the batch frees its memory, after which no view
@@ -26,17 +25,19 @@ export interface EntriesByExpiry extends Disposable {
   /** Entries that never expire, and would not expire if they were written without a time to live. */
   readonly permanent: RawEntries;
   /**
-   * Entries with their remaining time to live. It is 0 for an entry that never expires in a map whose entries expire by
-   * default.
+   * Entries whose values begin with their lifetime. It is unlimited for an entry that never expires in a map whose entries
+   * expire by default.
    */
-  readonly expiring: readonly ExpiringEntry[];
+  readonly expiring: RawEntries;
+  /** Set if each entry has cost the members a request. */
+  readonly wasReadSingly?: true;
   /** The number of expired entries that the engine still counts but no longer returns to clients. */
   readonly expired: number;
 }
 
 /**
- * Reads and writes the entries of one map with their times to live. Each entry needs its own request, whereas a
- * `MapReader` reads thousands per request. Reading works in a PASSIVE cluster.
+ * Reads and writes the entries of one map with their times to live. Without the agent, each entry needs its own
+ * request, whereas a `MapReader` reads thousands per request. Reading works in a PASSIVE cluster.
  * @throws EngineError, MalformedError or NoAnswerError from every method, each naming the member and the map
  */
 export interface MapExpiry {
@@ -47,6 +48,8 @@ export interface MapExpiry {
    * @param maxEntries the maximum number of entries per batch
    */
   partition(index: number, maxEntries?: number): AsyncGenerator<EntriesByExpiry, void, void>;
+  /** Whether the agents of all members return entries with their lifetimes in batches. */
+  readsInBulk(): Promise<boolean>;
   /** Reads the entries with these keys. Missing ones count as expired. */
   entries(partition: number, keys: readonly Buffer[]): Promise<EntriesByExpiry>;
   /**
@@ -74,16 +77,31 @@ export interface MapExpiryTarget extends ExpiryOptions {
   /** Returns the current time on the cluster's clock. */
   now(): Promise<number>;
   readonly batchBytes: number;
-  /** The members that are not asked for expiring keys. One that rejects the request is added, because it logs each rejection. */
-  readonly withoutAgent: Set<Channel>;
+  /** The members that are not sent each request of the agent. One that rejects it is added, because it logs each rejection. */
+  readonly withoutAgent: Readonly<Record<"keys" | "batches", Set<Channel>>>;
 }
 
 const maxKeysPerBatch = 1_024;
+const maxEntriesPerBatch = 4_096;
 /** Limits the entry requests in flight, because the engine may return more keys than were requested. */
 const maxViewsInFlight = 256;
 
+interface Batch {
+  readonly entries: EntriesByExpiry;
+  readonly next: IterationPointers | undefined;
+}
+
 export function mapExpiry(target: MapExpiryTarget): MapExpiry {
-  const { name, partitionCount, channelFor, now, batchBytes, expiresByDefault = false, isRunning = false } = target;
+  const {
+    name,
+    partitionCount,
+    channelFor,
+    now,
+    batchBytes,
+    withoutAgent,
+    expiresByDefault = false,
+    isRunning = false,
+  } = target;
   const rejectWithLocation = (error: unknown) => Promise.reject(withLocation(`map ${name}`, error));
   const ask = <T>(partition: number, message: Message<T>) =>
     channelFor(partition).request(message).catch(rejectWithLocation);
@@ -91,9 +109,13 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
   const sizer = new BatchSizer(batchBytes);
   let referenceTime: Promise<number> | undefined;
 
-  async function readEntries(partition: number, keys: readonly Buffer[]) {
+  function timeOfRead(): Promise<number> {
     if (isRunning || !referenceTime) referenceTime = now();
-    const at = await referenceTime;
+    return referenceTime;
+  }
+
+  async function readEntries(partition: number, keys: readonly Buffer[]) {
+    const at = await timeOfRead();
     const views: (EntryView | undefined)[] = [];
     for (let from = 0; from < keys.length; from += maxViewsInFlight) {
       const requests = keys.slice(from, from + maxViewsInFlight).map((key) => entryViewRequest(partition, key));
@@ -102,7 +124,26 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
     return groupByExpiry(views, at, expiresByDefault);
   }
 
-  async function batch(partition: number, from: IterationPointers, count: number) {
+  async function askForBatch(partition: number, pointers: IterationPointers, count: number) {
+    const since = isRunning ? 0 : await timeOfRead();
+    const request = fetchWithExpiry(name, partition, { pointers, count, since, expiresByDefault });
+    return askAgent(channelFor(partition), withoutAgent.batches, request).catch(rejectWithLocation);
+  }
+
+  async function batch(partition: number, from: IterationPointers, count: number): Promise<Batch> {
+    const packed = await askForBatch(partition, from, count);
+    if (packed === null) return readSingly(partition, from, Math.min(count, maxKeysPerBatch));
+    const { next, permanent = [], expiring = [], expired = 0 } = packed ?? {};
+    if (packed)
+      sizer.record(permanent.length + expiring.length + expired, packed.permanent.bytes + packed.expiring.bytes);
+    // Both kinds of entries are views of one buffer.
+    return {
+      entries: { permanent, expiring, expired, [Symbol.dispose]: () => packed?.permanent[Symbol.dispose]() },
+      next,
+    };
+  }
+
+  async function readSingly(partition: number, from: IterationPointers, count: number): Promise<Batch> {
     const { keys, next } = await ask(partition, fetchKeys(name, partition, from, count));
     const entries = await readEntries(partition, keys);
     const sizes = [...entries.permanent, ...entries.expiring].map(({ key, value }) => key.length + value.length);
@@ -115,20 +156,25 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
     get largestBatch() {
       return sizer.largestBatch;
     },
-    async *partition(index, maxEntries = maxKeysPerBatch) {
+    async *partition(index, maxEntries = maxEntriesPerBatch) {
       let pointers: IterationPointers | undefined = firstPointers;
       while (pointers) {
-        const { entries, next }: Awaited<ReturnType<typeof batch>> = await batch(
-          index,
-          pointers,
-          sizer.nextCount(maxEntries),
-        );
+        const { entries, next }: Batch = await batch(index, pointers, sizer.nextCount(maxEntries));
         yield entries;
         pointers = next;
       }
     },
     entries: readEntries,
-    expiringKeys: (partition) => expiringKeys(target, partition).catch(rejectWithLocation),
+    async readsInBulk() {
+      const partitions = new Map(Array.from({ length: partitionCount }, (_, each) => [channelFor(each), each]));
+      const answers = await Promise.all([...partitions.values()].map((each) => askForBatch(each, firstPointers, 1)));
+      return !answers.includes(null);
+    },
+    async expiringKeys(partition) {
+      const request = findExpiringKeys(name, partition);
+      const checksums = await askAgent(channelFor(partition), withoutAgent.keys, request).catch(rejectWithLocation);
+      return checksums === null ? undefined : (checksums ?? []);
+    },
     async put(entries) {
       await mapInBatches(entries, async (entry) => {
         const partition = partitionForKey(entry.key, partitionCount);
@@ -138,18 +184,15 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
   };
 }
 
-async function expiringKeys({ name, channelFor, withoutAgent }: MapExpiryTarget, partition: number) {
-  const channel = channelFor(partition);
-  if (withoutAgent.has(channel)) return undefined;
+/** @returns null if the member lacks the agent's class */
+async function askAgent<T>(channel: Channel, lacking: Set<Channel>, request: Message<T>): Promise<T | null> {
+  if (lacking.has(channel)) return null;
   try {
-    const result = await channel.request(findExpiringKeys(name, partition));
-    if (result === null) return undefined;
-    const checksums = result ? readByteArray(result) : Buffer.alloc(0);
-    return Array.from({ length: checksums.length / 4 }, (_, index) => checksums.readUInt32BE(4 * index));
+    return await channel.request(request);
   } catch (error) {
     if (error instanceof NoAnswerError) throw error;
-    withoutAgent.add(channel);
-    return undefined;
+    lacking.add(channel);
+    return null;
   }
 }
 
@@ -159,20 +202,21 @@ function groupByExpiry(
   expiresByDefault: boolean,
 ): EntriesByExpiry {
   const permanent: RawEntry[] = [];
-  const expiring: ExpiringEntry[] = [];
+  const expiring: RawEntry[] = [];
   for (const view of views) {
     if (!view || view.endsAt <= now) continue;
     const { key, value, expiry } = view;
     const { ttlMillis, maxIdleMillis } = expiry;
     if (ttlMillis === 0 && maxIdleMillis === 0 && !expiresByDefault) permanent.push({ key, value });
-    else expiring.push({ key, value, expiry: { ttlMillis: remainingTtlMillis(view, now), maxIdleMillis } });
+    else
+      expiring.push(withLifetime({ key, value, expiry: { ttlMillis: remainingTtlMillis(view, now), maxIdleMillis } }));
   }
   const dispose = () => {
     // The key and the value are views of the same response buffer.
     for (const view of views) if (view) releaseMemory(view.value);
   };
   const expired = views.length - permanent.length - expiring.length;
-  return { permanent, expiring, expired, [Symbol.dispose]: dispose };
+  return { permanent, expiring, expired, wasReadSingly: true, [Symbol.dispose]: dispose };
 }
 
 /** Returns 0 for an entry without a time to live. */

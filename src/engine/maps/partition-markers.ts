@@ -12,7 +12,8 @@ import { EngineError } from "../protocol/errors.ts";
 import { partitionForKey, serializeLong } from "../protocol/hazelcast-serialization.ts";
 import type { Message } from "../protocol/message.ts";
 import { longField } from "../protocol/message-field-codec.ts";
-import { EntryList, mapSize, putAll } from "../protocol/messages/maps.ts";
+import { EntryList } from "../protocol/messages/entry-list.ts";
+import { mapSize, putAll } from "../protocol/messages/maps.ts";
 import { mapInBatches } from "../send-requests-in-batches.ts";
 
 /** The name of both the map and the multimap that hold markers. */

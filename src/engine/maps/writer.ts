@@ -1,9 +1,11 @@
 import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
 import { withLocation } from "../protocol/errors.ts";
-import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
+import { toDataView } from "../protocol/fast-buffer-copy.ts";
+import { partitionForKey, partitionForKeyAt } from "../protocol/hazelcast-serialization.ts";
 import type { Channel } from "../protocol/long-lived-member-connection.ts";
-import { EntryList, putAll } from "../protocol/messages/maps.ts";
-import type { RawEntries, RawEntry } from "../protocol/serialized-entries.ts";
+import { EntryList } from "../protocol/messages/entry-list.ts";
+import { putAll, putAllWithLifetimes } from "../protocol/messages/maps.ts";
+import type { EntryCursor, RawEntries } from "../protocol/serialized-entries.ts";
 
 export interface WriterLimits {
   /** A request is sent when it reaches this size. A single larger entry makes the request larger. */
@@ -34,6 +36,8 @@ export interface WriterTarget {
   readonly partitionCount: number;
   /** Returns the channel to the partition's owner. */
   channelFor(partition: number): Channel;
+  /** Set for entries whose values begin with their lifetime. Returns the time on the cluster's clock. */
+  readonly now?: () => number;
 }
 
 const initialListBytes = 4_096;
@@ -61,10 +65,10 @@ class Writer implements MapWriter {
   }
 
   async add(entries: RawEntries): Promise<void> {
-    for (const entry of entries) {
-      const partition = partitionForKey(entry.key, this.#target.partitionCount);
-      if (this.#collect(partition, entry) >= this.#limits.requestBytes) await this.#send(partition);
-    }
+    const { frames } = entries;
+    const places = entries.places?.();
+    if (frames && places) await this.#addPlaces(frames, places);
+    else await this.#addEach(entries);
     while (this.#bufferedBytes > this.#limits.bufferBytes) await this.#freeCapacity();
     this.#throwFailure();
   }
@@ -75,8 +79,39 @@ class Writer implements MapWriter {
     this.#throwFailure();
   }
 
-  /** @returns the new length of the partition's list, in bytes */
-  #collect(partition: number, entry: RawEntry): number {
+  async #addEach(entries: RawEntries): Promise<void> {
+    if (this.#target.now) throw new Error("internal error: expiring entries must be packed");
+    for (const entry of entries) {
+      const partition = partitionForKey(entry.key, this.#target.partitionCount);
+      const list = this.#listFor(partition);
+      const before = list.capacity;
+      list.add(entry);
+      if (this.#isFull(list, before)) await this.#send(partition);
+    }
+  }
+
+  async #addPlaces(frames: Buffer, places: EntryCursor): Promise<void> {
+    for (let full = this.#fill(frames, places); full !== undefined; full = this.#fill(frames, places))
+      await this.#send(full);
+  }
+
+  /** @returns the partition whose list is full, or undefined after the last entry */
+  #fill(frames: Buffer, places: EntryCursor): number | undefined {
+    const { partitionCount, now } = this.#target;
+    const view = toDataView(frames);
+    const time = now && BigInt(Math.round(now()));
+    while (places.next()) {
+      const partition = partitionForKeyAt(view, places.keyStart, places.keyEnd, partitionCount);
+      const list = this.#listFor(partition);
+      const before = list.capacity;
+      if (time === undefined) list.addPlace(frames, places);
+      else list.addExpiring(frames, places, time);
+      if (this.#isFull(list, before)) return partition;
+    }
+    return undefined;
+  }
+
+  #listFor(partition: number): EntryList {
     let list = this.#lists.get(partition);
     if (!list) {
       list = new EntryList(initialListBytes);
@@ -84,10 +119,13 @@ class Writer implements MapWriter {
       this.#lists.set(partition, list);
       this.#bufferedBytes += list.capacity;
     }
-    const before = list.capacity;
-    list.add(entry);
-    this.#bufferedBytes += list.capacity - before;
-    return list.length;
+    return list;
+  }
+
+  /** Also counts the memory by which the list has grown. */
+  #isFull(list: EntryList, capacityBefore: number): boolean {
+    this.#bufferedBytes += list.capacity - capacityBefore;
+    return list.length >= this.#limits.requestBytes;
   }
 
   /** Resolves when the list has been sent, not when it has been acknowledged. */
@@ -96,14 +134,15 @@ class Writer implements MapWriter {
     if (!list) return;
     this.#lists.delete(partition);
     const releaseSlot = await this.#slots.acquire();
+    const { capacity } = list;
     const release = () => {
-      this.#bufferedBytes -= list.capacity;
+      this.#bufferedBytes -= capacity;
       releaseSlot();
     };
     if (this.#failed) return release();
-    const { name, channelFor } = this.#target;
+    const { name, channelFor, now } = this.#target;
     const put = channelFor(partition)
-      .request(putAll(name, partition, list.finish()))
+      .request((now ? putAllWithLifetimes : putAll)(name, partition, list.finish()))
       .catch((error: unknown) => this.#fail(withLocation(`map ${name}`, error)))
       .finally(() => {
         this.#inFlight.delete(put);

@@ -4,6 +4,7 @@
 
 import { gunzipSync } from "node:zlib";
 import { MalformedError } from "./errors.ts";
+import { toDataView } from "./fast-buffer-copy.ts";
 
 /** A serialized object starts with a partition hash (0 for none) and a type ID, both big-endian. */
 const typeIds = { null: 0, identified: -2, long: -8, string: -11, bytes: -12, java: -100 } as const;
@@ -207,24 +208,29 @@ export function readByteArray(data: Buffer): Buffer {
  * partition does. Otherwise it is the MurmurHash3 (x86, 32-bit) of the content without the header.
  */
 export function partitionForKey(key: Buffer, partitionCount: number): number {
-  const headerHash = key.length >= headerBytes ? key.readInt32BE(0) : 0;
-  const hash = headerHash === 0 ? murmur(key.subarray(headerBytes)) : headerHash;
+  return partitionForKeyAt(toDataView(key), 0, key.length, partitionCount);
+}
+
+/** Like `partitionForKey`, for a key within a larger buffer. */
+export function partitionForKeyAt(bytes: DataView, start: number, end: number, partitionCount: number): number {
+  const headerHash = end - start >= headerBytes ? bytes.getInt32(start) : 0;
+  const hash = headerHash === 0 ? murmur(bytes, Math.min(end, start + headerBytes), end) : headerHash;
   return hash === -0x8000_0000 ? 0 : Math.abs(hash) % partitionCount;
 }
 
 const seed = 0x0100_0193;
 
-function murmur(bytes: Buffer): number {
+function murmur(bytes: DataView, start: number, end: number): number {
   let hash = seed;
-  const blocks = bytes.length - (bytes.length % 4);
-  for (let at = 0; at < blocks; at += 4) {
-    hash ^= scramble(bytes.readInt32LE(at));
+  const blocksEnd = end - ((end - start) % 4);
+  for (let at = start; at < blocksEnd; at += 4) {
+    hash ^= scramble(bytes.getInt32(at, true));
     hash = (Math.imul((hash << 13) | (hash >>> 19), 5) + 0xe654_6b64) | 0;
   }
   let tail = 0;
-  for (let at = bytes.length - 1; at >= blocks; at--) tail = (tail << 8) | (bytes[at] ?? 0);
-  if (blocks < bytes.length) hash ^= scramble(tail);
-  hash ^= bytes.length;
+  for (let at = end - 1; at >= blocksEnd; at--) tail = (tail << 8) | bytes.getUint8(at);
+  if (blocksEnd < end) hash ^= scramble(tail);
+  hash ^= end - start;
   hash = Math.imul(hash ^ (hash >>> 16), 0x85eb_ca6b);
   hash = Math.imul(hash ^ (hash >>> 13), 0xc2b2_ae35);
   return hash ^ (hash >>> 16);

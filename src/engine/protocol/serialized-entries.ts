@@ -16,7 +16,7 @@ export interface RawEntry {
  */
 export interface RawEntries extends Iterable<RawEntry> {
   readonly length: number;
-  /** For entries as a member sent them: one buffer that contains all entries, separated by a few header bytes. */
+  /** For entries as a member sent them or a file holds them: one buffer that contains all entries, separated by a few header bytes. */
   readonly frames?: Buffer;
   /** Returns a cursor over the positions of the entries in `frames`. */
   places?(): EntryCursor;

@@ -42,6 +42,7 @@ class PackagesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "FetchWithExpiry",
                 "FindExpiringKeys",
                 "OtherMembers$HasSigterm",
                 "RestoreJournal",

@@ -386,8 +386,10 @@ export class ArchiveProgram {
     this.volume.check(owner);
     this.#requireNewestCopy(task);
     const generation = this.#named(task);
-    await this.#readBack(generation);
-    if (task.kind === "check") return successResult(generation);
+    if (task.kind === "check") {
+      await this.#readBack(generation);
+      return successResult(generation);
+    }
     this.restoring = generation;
     this.onReady();
     while (task.begin && !this.#wasAskedToBegin) await this.#step("waits for the operator", statePollMillis);
@@ -467,6 +469,8 @@ export class ArchiveProgram {
     const entries = generation.files.get(map);
     const { subcluster } = this.#requireSingleView();
     if (!entries) return;
+    // A restore verifies what it writes as it goes, so the jobs' records are in the cluster by now.
+    if (map === clientsMap && (generation.damaged || generation.decayed)) throw new VolumeError(`${map}: damaged`);
     this.#parts.onWrite(this, subcluster, map);
     // Records of jobs that the master has already taken over are left unchanged.
     subcluster.maps.write(map, structuredClone(withoutExistingJobs(map, entries, subcluster)), known);

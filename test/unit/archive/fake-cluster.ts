@@ -9,7 +9,6 @@ import type {
   ClusterView,
   CompactSchema,
   EntriesByExpiry,
-  ExpiringEntry,
   OwnedEntries,
   RawEntry,
 } from "../../../src/engine/maps/client.ts";
@@ -17,6 +16,7 @@ import type { MemberHeap } from "../../../src/engine/maps/read-member-heaps.ts";
 import { EngineError } from "../../../src/engine/protocol/errors.ts";
 import { partitionForKey, readLong, serializeLong } from "../../../src/engine/protocol/hazelcast-serialization.ts";
 import { structureServiceName } from "../../../src/engine/protocol/messages/non-map-structures.ts";
+import { type ExpiringEntry, withLifetime } from "../../../src/engine/protocol/packed-entries.ts";
 import type { StructureConfig } from "../../../src/hazelcast/data-structure-config.ts";
 import { FakeStructures } from "./fake-structures.ts";
 
@@ -147,8 +147,9 @@ export class FakeCluster {
       return {
         permanent: withExpiry.filter(({ expiry }) => !expiry),
         expiring: withExpiry.flatMap((each) =>
-          each.expiry && !isExpired(each) ? [{ ...each, expiry: each.expiry }] : [],
+          each.expiry && !isExpired(each) ? [withLifetime({ ...each, expiry: each.expiry })] : [],
         ),
+        wasReadSingly: true,
         expired: withExpiry.filter(isExpired).length,
         [Symbol.dispose]: () => {},
       };
@@ -216,7 +217,9 @@ export class FakeCluster {
         },
         finish: async () => called(),
       }),
+      expiringWriter: async () => undefined,
       expiry: (name) => ({
+        readsInBulk: async () => false,
         largestBatch: 1,
         async *partition(index, most = 1_000) {
           called();

@@ -21,6 +21,7 @@ public enum Duty {
     QUIET_PASSIVE("quietPassive", "4.5"),
     EXPIRED_TRANSACTIONS("expiredTransactions", "5.2"),
     FIND_EXPIRING("findExpiring", "4.5"),
+    FETCH_WITH_EXPIRY("fetchWithExpiry", "5.2"),
     KEEP_WRITE_QUEUES("keepWriteQueues", "4.5"),
     PREPARE_STOP("prepareStop", "4.5"),
     HOLD("hold"),

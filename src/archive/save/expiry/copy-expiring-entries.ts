@@ -1,8 +1,8 @@
 import type { EntriesByExpiry } from "../../../engine/maps/client.ts";
-import { encodeExpiring } from "../../format/expiring-entry-encoding.ts";
 import type { ArchivedFile } from "../../format/manifest.ts";
 import type { MapFileWriter } from "../../format/pack-entries-into-blocks.ts";
 import { type CopyOptions, createGenerationFile, type Destination } from "../copy-batches-to-file.ts";
+import { largeEntryBytes } from "./sample-for-expiring-entries.ts";
 
 export interface CopiedByExpiry {
   readonly permanent: ArchivedFile;
@@ -14,12 +14,12 @@ export interface CopiedByExpiry {
 
 /**
  * Copies permanent entries into one file and expiring entries into another, which is created only when needed. Both
- * files are removed after a failure. The rate limit counts each entry as at least `minEntryBytes`.
+ * files are removed after a failure.
  */
 export async function copyByExpiry(
   batches: AsyncIterable<EntriesByExpiry>,
   to: { readonly permanent: Destination; readonly expiring: Destination },
-  options: CopyOptions & { readonly minEntryBytes: number },
+  options: CopyOptions,
 ): Promise<CopiedByExpiry> {
   const permanent = await createGenerationFile(to.permanent, options);
   let expiring: MapFileWriter | undefined;
@@ -32,14 +32,14 @@ export async function copyByExpiry(
       await permanent.add(batch.permanent);
       if (batch.expiring.length > 0) {
         expiring ??= await createGenerationFile(to.expiring, options);
-        await expiring.add(batch.expiring.map(encodeExpiring));
+        await expiring.add(batch.expiring);
       }
       for (const entries of [batch.permanent, batch.expiring]) await options.onEntries(to.permanent.name, entries);
       expired += batch.expired;
       const entries = batch.permanent.length + batch.expiring.length + batch.expired;
       const bytes = bytesWritten() - before;
       options.meter.add({ entries, bytes });
-      await options.throttle?.(Math.max(bytes, options.minEntryBytes * entries), options.signal);
+      await options.throttle?.(Math.max(bytes, batch.wasReadSingly ? largeEntryBytes * entries : 0), options.signal);
     }
     return {
       permanent: { path: to.permanent.path, ...(await permanent.finish()) },

@@ -20,19 +20,20 @@ export interface SampleOptions {
 }
 
 /**
- * Decides whether a map must be read entry by entry. That is the only way in which the engine reports expiry times, but
- * it is ten times slower for small entries.
+ * Decides whether a map is read with the lifetimes of its entries. Without the agent, that takes a request for each
+ * entry, which is ten times slower for small ones.
  * For a large map of small entries, a sample from all partitions decides. The sample detects expiry if at least one
  * entry in 5,000 expires. It cannot be taken earlier, because clients may set a time to live on any entry until they
  * are blocked. Rarer ones are left to separate-expiring-entries.ts.
  */
-export async function mayExpire(
+export async function needsLifetimes(
   maps: ClusterMaps,
   { name, size }: { readonly name: string; readonly size: number },
   { expiresByDefault = false, signal, throttle }: SampleOptions,
 ): Promise<boolean> {
   if (size <= sampleSize || expiresByDefault) return true;
   const expiry = maps.expiry(name);
+  if (await expiry.readsInBulk()) return true;
   const perPartition = Math.ceil(sampleSize / maps.partitionCount);
   let needsEntryReads = false;
   const sampleTasks = Array.from({ length: maps.partitionCount }, (_, partition) => async (stop: AbortSignal) => {

@@ -50,7 +50,8 @@ async function separate(
   }
   const read = await expiry.entries(partition, keys);
   return {
-    ...read,
+    expiring: read.expiring,
+    expired: read.expired,
     permanent: keys.length === 0 ? batch : [...others, ...read.permanent],
     [Symbol.dispose]() {
       read[Symbol.dispose]();

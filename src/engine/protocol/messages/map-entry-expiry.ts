@@ -2,18 +2,13 @@
 
 import { MalformedError } from "../errors.ts";
 import { flag, headerBytes } from "../frames.ts";
+import { readByteArray } from "../hazelcast-serialization.ts";
 import type { Message } from "../message.ts";
-import { allBytesAt, bytesAt, intField, longField } from "../message-field-codec.ts";
+import { allBytesAt, bytesAt, type Field, intField, longField } from "../message-field-codec.ts";
+import { type Expiry, PackedEntries } from "../packed-entries.ts";
 import type { RawEntry } from "../serialized-entries.ts";
 import { int, serializeAgentObject, withLength } from "./agent-objects.ts";
 import { firstPointers, type IterationPointers } from "./maps.ts";
-
-/** The lifetime of a map entry, in milliseconds. 0 means unlimited. */
-export interface Expiry {
-  readonly ttlMillis: number;
-  /** How long the entry lives without being accessed. */
-  readonly maxIdleMillis: number;
-}
 
 /** An entry with the engine's timestamps, in milliseconds since the epoch on the member's clock. */
 export interface EntryView extends RawEntry {
@@ -59,7 +54,7 @@ const threadId = longField(1n);
  * Byte offsets within the ten 64-bit numbers that precede the key of an entry view. `live` is the time to live, and
  * `idle` is the maximum idle time.
  */
-const viewOffset = { endsAt: 16, updatedAt: 48, live: 64, idle: 72 } as const;
+export const viewOffset = { createdAt: 8, endsAt: 16, accessedAt: 32, updatedAt: 48, live: 64, idle: 72 } as const;
 
 /**
  * Returns a function that builds the request for a single map entry. The response is undefined if the entry does not
@@ -71,7 +66,7 @@ export function entryViews(name: string): (partition: number, key: Buffer) => Me
   return (partition, key) => ({ type: 0x011d00, partition, fixed, fields: [map, key], readFrames: parseEntryView });
 }
 
-const numbersBytes = 80;
+export const numbersBytes = 80;
 const notContent = flag.structBegin | flag.structEnd | flag.null;
 
 /**
@@ -130,16 +125,67 @@ export function putExpiring(
 }
 
 /**
- * Runs src/agent/jetagent/FindExpiringKeys.java as the projection and the predicate of a query for one entry. The response
- * is its serialized result, which is null if the agent has none, and undefined if the partition is empty.
+ * Runs one of the agent's classes as the projection and the predicate of a query for one entry.
+ * @returns a request whose response is null if the agent has no result, and undefined if the partition is empty
  */
-export function findExpiringKeys(name: string, partition: number): Message<Buffer | null | undefined> {
-  const query = serializeAgentObject("FindExpiringKeys", [...withLength(Buffer.from(name)), int(partition)]);
+function agentQuery<T>(name: string, partition: number, query: Buffer, parse: (result: Buffer) => T) {
+  const read: (fixed: Buffer, fields: readonly Field[]) => T | null | undefined = (_, [results]) =>
+    Array.isArray(results) ? results[0] && parse(readByteArray(bytesAt(results, 0))) : null;
   return {
     type: 0x014000,
     partition,
     fixed: [intField(1)],
     fields: [Buffer.from(name), firstPointers, query, query],
-    read: (_, [results]) => (Array.isArray(results) ? results[0] && bytesAt(results, 0) : null),
+    read,
   };
+}
+
+/** Asks src/agent/jetagent/FindExpiringKeys.java for the CRC-32 of each expiring key, without the key's header. */
+export function findExpiringKeys(name: string, partition: number): Message<number[] | null | undefined> {
+  const query = serializeAgentObject("FindExpiringKeys", [...withLength(Buffer.from(name)), int(partition)]);
+  return agentQuery(name, partition, query, (checksums) =>
+    Array.from({ length: checksums.length / 4 }, (_, index) => checksums.readUInt32BE(4 * index)),
+  );
+}
+
+export interface ExpiryRequest {
+  readonly pointers: IterationPointers;
+  readonly count: number;
+  /** The time from which lifetimes count, or 0 for the time of the request. */
+  readonly since: number;
+  readonly expiresByDefault: boolean;
+}
+
+export interface ExpiryBatch {
+  readonly permanent: PackedEntries;
+  readonly expiring: PackedEntries;
+  readonly expired: number;
+  readonly next: IterationPointers | undefined;
+}
+
+/** Asks src/agent/jetagent/FetchWithExpiry.java for about `count` entries with their lifetimes. */
+export function fetchWithExpiry(
+  name: string,
+  partition: number,
+  { pointers, count, since, expiresByDefault }: ExpiryRequest,
+): Message<ExpiryBatch | null | undefined> {
+  const query = serializeAgentObject("FetchWithExpiry", [
+    ...[...withLength(Buffer.from(name)), int(partition), ...withLength(pointers), int(count)],
+    ...[longField(BigInt(since)).reverse(), Buffer.of(Number(expiresByDefault))],
+  ]);
+  return agentQuery(name, partition, query, parseExpiryBatch);
+}
+
+/** @throws MalformedError */
+export function parseExpiryBatch(bytes: Buffer): ExpiryBatch {
+  const countsAt = bytes.length < 4 ? 0 : 4 + 8 * bytes.readUInt32LE(0);
+  if (countsAt < 12 || bytes.length < countsAt + 8) throw new MalformedError("truncated iteration pointers");
+  const expiringAt = countsAt + 8 + bytes.readUInt32LE(countsAt + 4);
+  const permanent = expiringAt <= bytes.length && PackedEntries.parse(bytes.subarray(countsAt + 8, expiringAt));
+  const expiring = PackedEntries.parse(bytes.subarray(expiringAt));
+  if (!permanent || !expiring) throw new MalformedError("expected entries with their lengths");
+  const expired = bytes.readUInt32LE(countsAt);
+  const isLast = permanent.length + expiring.length + expired === 0 || bytes.readInt32LE(countsAt - 8) < 0;
+  // Copy the pointers, because a view would keep the whole response in memory.
+  return { permanent, expiring, expired, next: isLast ? undefined : Buffer.from(bytes.subarray(4, countsAt)) };
 }

@@ -3,9 +3,8 @@
  * proxy is the handle under which members register a distributed object. Only objects with a proxy are listed.
  */
 
-import { releaseMemory } from "../../free-buffer-memory.ts";
 import { MalformedError } from "../errors.ts";
-import { flag, headerBytes, offset, writeFrame } from "../frames.ts";
+import { headerBytes, offset } from "../frames.ts";
 import type { Incoming, Message } from "../message.ts";
 import {
   allBytesAt,
@@ -17,7 +16,7 @@ import {
   uuidAt,
   uuidBytes,
 } from "../message-field-codec.ts";
-import { FramedEntries, type RawEntry } from "../serialized-entries.ts";
+import { FramedEntries } from "../serialized-entries.ts";
 
 /** A distributed object that the queried member knows, such as a map or a queue. */
 export interface DistributedObject {
@@ -141,55 +140,10 @@ export function putAll(name: string, partition: number, list: Buffer): Message<u
   return { type: 0x012c00, partition, fixed: [withoutMapLoader], fields, encoded: list, read: () => undefined };
 }
 
-const maxHeadroomBytes = 128 * 1024;
-
-/**
- * Collects entries as the frames that `putAll` sends. Entries are copied, because an entry is often a slice of a large
- * block and would keep that block in memory.
- */
-export class EntryList {
-  #bytes: Buffer;
-  #length: number;
-
-  constructor(initialBytes: number) {
-    this.#bytes = Buffer.allocUnsafe(Math.max(initialBytes, 2 * headerBytes));
-    this.#length = writeFrame(this.#bytes, 0, flag.structBegin, emptyBuffer);
-  }
-
-  /** The allocated memory, in bytes. */
-  get capacity(): number {
-    return this.#bytes.length;
-  }
-
-  get length(): number {
-    return this.#length;
-  }
-
-  add({ key, value }: RawEntry): void {
-    this.#ensureCapacity(key.length + value.length + 3 * headerBytes);
-    this.#length = writeFrame(this.#bytes, this.#length, 0, key);
-    this.#length = writeFrame(this.#bytes, this.#length, 0, value);
-  }
-
-  /** Returns the finished list. Nothing may be added afterward. */
-  finish(): Buffer {
-    const end = writeFrame(this.#bytes, this.#length, flag.structEnd | flag.final, emptyBuffer);
-    return this.#bytes.subarray(0, end);
-  }
-
-  #ensureCapacity(bytes: number): void {
-    const needed = this.#length + bytes;
-    if (needed <= this.#bytes.length) return;
-    // Reserve space for another entry of about the same size. Otherwise the next entry would cause this one to be
-    // copied again.
-    const larger = Buffer.allocUnsafe(Math.max(needed + Math.min(bytes, maxHeadroomBytes), 2 * this.#bytes.length));
-    this.#bytes.copy(larger, 0, 0, this.#length);
-    releaseMemory(this.#bytes);
-    this.#bytes = larger;
-  }
+/** Like `putAll` for a list of entry views. It needs Hazelcast 5.3, and listeners see a merge. */
+export function putAllWithLifetimes(name: string, partition: number, list: Buffer): Message<undefined> {
+  return { type: 0x014900, partition, fields: [Buffer.from(name)], encoded: list, read: () => undefined };
 }
-
-const emptyBuffer = Buffer.alloc(0);
 
 /** Makes a cluster that was never used assign its partitions. It has no effect on any other. */
 export const assignPartitions: Message<undefined> = { type: 0x001000, read: () => undefined };

@@ -1,8 +1,11 @@
 import { copyFileSync, mkdtempSync, readdirSync, readFileSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
+import { FileDigests } from "../../../../src/archive/format/file-digests.ts";
 import { claimVolume } from "../../../../src/archive/volume/volume-ownership.ts";
+import { FakeCluster } from "../fake-cluster.ts";
 import { temporaryDirectory } from "../format/map-file-fixture.ts";
+import { archiveCluster, restoreCluster, stoppedCluster, temporaryVolume } from "../save-restore-fixture.ts";
 import { freshVolume, type SavedGeneration, saveGeneration } from "../volume/volume-fixture.ts";
 import { attemptRestore, attemptSave } from "./attempt-task.ts";
 
@@ -55,15 +58,15 @@ function flip(bytes: Buffer, at: number): void {
 const cases = kinds.flatMap((kind) => Object.entries(damages).map(([name, damage]) => ({ kind, name, damage })));
 
 describe("a restore", () => {
-  test("verifies the whole archive before it contacts a member", async () => {
+  test("opens the archive before it contacts a member", async () => {
     const { volume, newest } = await volumeWithArchives();
     expect(await attemptRestore(volume, newest)).toMatchObject({ ready: true, requests: 0 });
   });
 
-  test.each(cases)("refuses a $kind $name and reports its path", async ({ kind, damage }) => {
+  test.each(cases)("refuses a $kind $name before it writes to a MapStore", async ({ kind, damage }) => {
     const { volume, newest, files } = await volumeWithArchives();
     damage(...files[kind]);
-    const { message, ...seen } = await attemptRestore(volume, newest);
+    const { message, ...seen } = await attemptRestore(volume, newest, { include: ["orders"] });
     expect(seen).toEqual(nothingStarted);
     expect(message).toContain(files[kind][0]);
   });
@@ -77,7 +80,29 @@ describe("a restore", () => {
     expect(message).toContain(files[kind][0]);
   });
 
-  test("refuses an archive with a flipped byte in any file and reports the path", async () => {
+  test.each(cases.filter(({ kind }) => kind === ".entries"))(
+    "finds a file $name while it loads it",
+    async ({ damage }) => {
+      using volume = temporaryVolume();
+      const [other, { directory, manifest }] = [
+        await archiveCluster(stoppedCluster(), volume.path),
+        await archiveCluster(stoppedCluster(), volume.path),
+      ];
+      for (const { path } of manifest.maps.flatMap(({ files }) => files)) {
+        const file = join(directory, path);
+        const good = readFileSync(file);
+        damage(file, join(other.directory, path));
+        const cluster = new FakeCluster("new");
+        await expect(restoreCluster(cluster, { directory, manifest, digests: new FileDigests() })).rejects.toThrow(
+          path,
+        );
+        expect(cluster.startedFromNothing.size).toBe(0);
+        writeFileSync(file, good);
+      }
+    },
+  );
+
+  test("checks an archive with a flipped byte in any file and reports the path", async () => {
     const { volume, newest } = await volumeWithArchives();
     // Only saves use the `verified` marker. A restore verifies everything again.
     const paths = readdirSync(newest.directory).filter((name) => name !== "verified");
@@ -88,7 +113,7 @@ describe("a restore", () => {
         const bad = Buffer.from(good);
         flip(bad, at);
         writeFileSync(path, bad);
-        const { message, ...seen } = await attemptRestore(volume, newest);
+        const { message, ...seen } = await attemptRestore(volume, newest, { kind: "check" });
         expect(seen, `${path}, byte ${at}`).toEqual(nothingStarted);
         expect(message, `byte ${at}`).toContain(path);
       }

@@ -1,9 +1,10 @@
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DamagedFileError } from "../../../../src/archive/format/errors.ts";
-import { decodeExpiring, encodeExpiring } from "../../../../src/archive/format/expiring-entry-encoding.ts";
-import { mayExpire } from "../../../../src/archive/save/expiry/sample-for-expiring-entries.ts";
+import { decodeExpiring } from "../../../../src/archive/format/expiring-entry-encoding.ts";
+import { needsLifetimes } from "../../../../src/archive/save/expiry/sample-for-expiring-entries.ts";
 import { separateExpiring } from "../../../../src/archive/save/expiry/separate-expiring-entries.ts";
+import { withLifetime } from "../../../../src/engine/protocol/packed-entries.ts";
 import { FakeCluster } from "../fake-cluster.ts";
 import { archiveCluster, restoreCluster, sampleEntries, temporaryVolume } from "../save-restore-fixture.ts";
 
@@ -76,7 +77,7 @@ describe("expiry sampling of a large map", () => {
 
   test("distinguishes a map without expiring entries from one in which 1 in 5,000 was just given a TTL", async () => {
     const hasExpiringEntries = (cluster: FakeCluster) =>
-      mayExpire(cluster.open().maps, { name: "orders", size: entries.length }, { signal });
+      needsLifetimes(cluster.open().maps, { name: "orders", size: entries.length }, { signal });
     expect(await hasExpiringEntries(clusterWith())).toBe(false);
     expect(await hasExpiringEntries(clusterWith(5_000))).toBe(true);
   });
@@ -105,7 +106,7 @@ describe("expiry sampling of a large map", () => {
     }
     const options = { partition: 0, expiry: cluster.open().maps.expiry("orders"), isRunning: true, onUnknown() {} };
     const { value } = await separateExpiring(batches(), options).next();
-    expect(value).toMatchObject({ permanent: [], expiring: [beginning], expired: 1 });
+    expect(value).toMatchObject({ permanent: [], expiring: [withLifetime(beginning!)], expired: 1 });
   });
 });
 
@@ -121,7 +122,7 @@ describe("the encoding of an expiring entry", () => {
     });
     fc.assert(
       fc.property(entry, (given) => {
-        expect(decodeExpiring("f", encodeExpiring(given))).toEqual(given);
+        expect(decodeExpiring("f", withLifetime(given))).toEqual(given);
       }),
     );
   });

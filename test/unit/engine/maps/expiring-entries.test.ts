@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { mapExpiry } from "../../../../src/engine/maps/expiring-entries.ts";
 import type { Channel } from "../../../../src/engine/protocol/long-lived-member-connection.ts";
 import type { KeyBatch } from "../../../../src/engine/protocol/messages/map-entry-expiry.ts";
+import { withLifetime } from "../../../../src/engine/protocol/packed-entries.ts";
 
 test("in a running cluster, the remaining TTL of an entry counts from the time it is read", async () => {
   let clock = 1_000_000;
@@ -16,14 +17,16 @@ test("in a running cluster, the remaining TTL of an entry counts from the time i
   const target = {
     name: "sessions",
     partitionCount: 2,
-    withoutAgent: new Set<Channel>(),
+    withoutAgent: { keys: new Set([member]), batches: new Set([member]) },
     channelFor: () => member,
     batchBytes: 1_000,
   };
   const expiry = mapExpiry({ ...target, now: async () => clock, isRunning: true });
   for (const partition of [0, 1]) {
     for await (using batch of expiry.partition(partition)) {
-      expect(batch.expiring).toMatchObject([{ expiry: { ttlMillis: 60_000 } }]);
+      expect(batch.expiring).toEqual([
+        withLifetime({ key, value: key, expiry: { ttlMillis: 60_000, maxIdleMillis: 0 } }),
+      ]);
     }
     clock += 3_600_000;
   }
@@ -43,12 +46,12 @@ test.each([
   const target = {
     name: "sessions",
     partitionCount: 1,
-    withoutAgent: new Set<Channel>(),
+    withoutAgent: { keys: new Set([member]), batches: new Set([member]) },
     channelFor: () => member,
     batchBytes: 1_000,
   };
   const { value: batch } = await mapExpiry({ ...target, now: async () => now })
     .partition(0)
     .next();
-  expect(batch?.expiring).toMatchObject([{ expiry: { ttlMillis: expected, maxIdleMillis } }]);
+  expect(batch?.expiring).toEqual([withLifetime({ key, value: key, expiry: { ttlMillis: expected, maxIdleMillis } })]);
 });

@@ -73,11 +73,7 @@ export function updateStuckJobs(context: LedgerContext, operation: StopOperation
   const jobs = fresh
     .filter(({ id, stays }) => !stays && !operation.jobs?.some((job) => job.id === id))
     .map(({ id }) => ({ id, refresh: false }));
-  const next = recordBusyJobs(
-    context.ledger,
-    { busy, jobs, nonce: saveNonce(context) },
-    observationTime(context),
-  );
+  const next = recordBusyJobs(context.ledger, { busy, jobs, nonce: saveNonce(context) }, observationTime(context));
   const write = { kind: "WriteLedger", ledger: next } as const;
   const message = describeSkippedJobs(next.operation?.busy);
   if (!message) return planEffect(context, write, "all jobs are suspended after all: saving their latest state");

@@ -97,7 +97,7 @@ function restoreTask(
 }
 
 /**
- * Starts the restore pod while the members are joining, so that it mounts the volume and verifies the archive
+ * Starts the restore pod while the members are joining, so that it mounts the volume and opens the archive
  * meanwhile. Every member's pod must have its address, so the restore pod cannot take the room that a member needs.
  */
 export function startStandbyRestore(context: LedgerContext, operation: StartOperation): Step | undefined {
@@ -107,7 +107,7 @@ export function startStandbyRestore(context: LedgerContext, operation: StartOper
   const placed = context.pods.filter(({ address, terminating }) => address !== undefined && !terminating);
   if (placed.length !== operation.to) return undefined;
   const task = { ...restoreTask(context, archive, operation), isStandby: true } as const;
-  return startArchiveJob(context, task, "starting the restore pod, which verifies the archive while the members join");
+  return startArchiveJob(context, task, "starting the restore pod, which opens the archive while the members join");
 }
 
 /**

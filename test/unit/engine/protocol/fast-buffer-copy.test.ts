@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { ByteCopier } from "../../../../src/archive/format/fast-buffer-copy.ts";
+import { ByteCopier } from "../../../../src/engine/protocol/fast-buffer-copy.ts";
 
 const maxBytes = 600;
 

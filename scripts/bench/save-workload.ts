@@ -1,0 +1,79 @@
+/** Fills the map of `npm run bench -- save`, and checks what a restore has made of it. */
+
+import { crc32 } from "node:zlib";
+import { decodeExpiring } from "../../src/archive/format/expiring-entry-encoding.ts";
+import { type ClusterMaps, openClusterMaps } from "../../src/engine/maps/client.ts";
+import { clusterName } from "../../test/integration/engine/members.ts";
+import { parsePositiveInteger } from "./arguments.ts";
+import { batchSource } from "./entries.ts";
+
+export interface Workload {
+  readonly entries: number;
+  readonly valueBytes: number;
+  readonly expires: boolean;
+}
+
+/** @throws RangeError */
+export function parseWorkload(text: string): Workload {
+  const [, entries, valueBytes, ttl] = /^(\d+)x(\d+)(\+ttl)?$/.exec(text) ?? [];
+  if (!entries || !valueBytes)
+    throw new RangeError(`--workloads has "${text}": must be ENTRIESxBYTES or ENTRIESxBYTES+ttl`);
+  return {
+    entries: parsePositiveInteger("workloads", entries),
+    valueBytes: parsePositiveInteger("workloads", valueBytes),
+    expires: ttl !== undefined,
+  };
+}
+
+const map = "bench";
+const hourMillis = 3_600_000;
+/** Lifetimes differ by whole hours, so an entry with another one's lifetime stands out. */
+const lifetimeOf = (key: Buffer) => hourMillis * (2 + (key.readUInt32BE(key.length - 4) % 50));
+
+async function withMaps<T>(hosts: readonly string[], use: (maps: ClusterMaps) => Promise<T>): Promise<T> {
+  const members = hosts.map((host) => ({ host, port: 5701 }));
+  const maps = await openClusterMaps({ clusterName, members, signal: new AbortController().signal });
+  return use(maps).finally(() => maps.close());
+}
+
+export function fill(hosts: readonly string[], { entries, valueBytes, expires }: Workload): Promise<void> {
+  return withMaps(hosts, async (maps) => {
+    await maps.createProxy(map);
+    const [writer, expiry] = [maps.writer(map), maps.expiry(map)];
+    for (const batch of batchSource({ valueBytes })(0, entries)) {
+      if (!expires) await writer.add(batch);
+      else
+        await expiry.put(
+          batch.map((each) => ({ ...each, expiry: { ttlMillis: lifetimeOf(each.key), maxIdleMillis: 0 } })),
+        );
+    }
+    await writer.finish();
+  });
+}
+
+/**
+ * Sums the checksums of all entries. It reads lifetimes singly, which a save with the agent does not, and so only
+ * those of each batch's first 20 entries.
+ * @throws if one of those has the wrong lifetime
+ */
+export function readContent(hosts: readonly string[], { expires }: Workload): Promise<number> {
+  return withMaps(hosts, async (maps) => {
+    const [reader, expiry] = [maps.reader(map), maps.expiry(map)];
+    let sum = 0;
+    for (let partition = 0; partition < maps.partitionCount; partition++) {
+      for await (const batch of reader.partition(partition)) {
+        const all = [...batch];
+        for (const { key, value } of all) sum += crc32(value, crc32(key));
+        const keys = all.slice(0, 20).map(({ key }) => key);
+        const { expiring } = await expiry.entries(partition, keys);
+        const fitting = [...expiring].filter((entry) => {
+          const used = lifetimeOf(entry.key) - decodeExpiring(map, entry).expiry.ttlMillis;
+          return used > 0 && used < hourMillis;
+        });
+        if (expires ? fitting.length < keys.length : expiring.length > 0)
+          throw new Error(`wrong lifetimes in partition ${partition}`);
+      }
+    }
+    return sum;
+  });
+}
