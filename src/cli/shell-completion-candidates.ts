@@ -138,7 +138,11 @@ async function completePositional(
 ): Promise<Completion> {
   const positional = wanted[positionals.length] ?? (wanted.at(-1)?.many ? wanted.at(-1) : undefined);
   // Listing backups requires starting a pod, which is too slow for completion.
-  if (!positional || positional.afterDashes || ["ID", "LABEL", "JETJOB", "JOB", "STATEMENTS", "MAP"].includes(positional.name))
+  if (
+    !positional ||
+    positional.afterDashes ||
+    ["ID", "LABEL", "JETJOB", "JOB", "STATEMENTS", "MAP"].includes(positional.name)
+  )
     return { choices: [] };
   if (positional.name === "SHELL") return { choices: ["bash", "zsh"] };
   if (positional.name === "FILE") return { choices: [], files: true };

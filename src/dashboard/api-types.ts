@@ -200,7 +200,9 @@ export interface SplitSide {
 
 export interface BackupsView {
   /** The cron schedule. Absent if no backups are scheduled. */
-  readonly schedule?: { readonly cron: string; readonly timeZone: string; readonly nextAt?: string | undefined } | undefined;
+  readonly schedule?:
+    | { readonly cron: string; readonly timeZone: string; readonly nextAt?: string | undefined }
+    | undefined;
   /** The condition BackedUp. */
   readonly protection?: ConditionView | undefined;
   /** When the pod of a backup that has not ended was created. */

@@ -1,5 +1,5 @@
-import { jobNameOf } from "../api/jetjob/labels-annotations-and-names.ts";
 import type { JetJobStatus } from "../api/jetjob/jet-job.ts";
+import { jobNameOf } from "../api/jetjob/labels-annotations-and-names.ts";
 
 /** The fields of a JetJob that identify it in a log. A job without a JetJob can be described in the same way. */
 export interface LoggedJob {

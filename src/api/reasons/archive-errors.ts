@@ -56,7 +56,8 @@ export const archiveErrors = {
       "With jobs on hold, as in a [drill](backup-and-recovery.md#a-recovery-drill), also accept `lose-data`.",
   },
   NewerCopyExists: {
-    meaning: "A start found a newer copy on the volume than the archive of the recorded stop, as after a restore of etcd.",
+    meaning:
+      "A start found a newer copy on the volume than the archive of the recorded stop, as after a restore of etcd.",
     advice: "[Choose the copy](restoring.md#restoring-kubernetes-objects) to start from.",
   },
   NoMembers: {

@@ -90,7 +90,8 @@ export const jobBlockReasons = {
   },
   NameInUse: {
     resolution: "NeedsUser",
-    meaning: "A job has its name, and nothing shows that a JetJob submitted it. Or another JetJob has the same job name.",
+    meaning:
+      "A job has its name, and nothing shows that a JetJob submitted it. Or another JetJob has the same job name.",
     advice: "Set `spec.adopt` to keep its state. If it is unrelated, use another name.",
   },
   NoGuarantee: {

@@ -38,10 +38,8 @@ export async function checkArchiveImage(
     for (const pod of pods) if (pod) await runProbePod(session, pullingPod(cluster, pod, policy), timeoutMillis);
     return { result: "Passed", message: `The pods of stops and backups can run ${image}.` };
   } catch (error) {
-    if (isWriteRejection(error) && !/cannot \w+ resource/.test(error.serverMessage)) {
-      const remedy = remedyFor(error.serverMessage) ?? "remove the cause";
-      return { result: "Failed", message: `The pods of stops and backups are refused: ${error.serverMessage}; ${remedy}` };
-    }
+    if (isWriteRejection(error) && !/cannot \w+ resource/.test(error.serverMessage))
+      return refusal(error.serverMessage);
     if (!(error instanceof PullFailed)) throw error;
     const preloaded = imagePullPolicy !== "Always" && (await isPreloaded(session, image ?? "", stop));
     if (preloaded)
@@ -50,6 +48,11 @@ export async function checkArchiveImage(
     const result = preloaded === undefined ? "Skipped" : "Failed";
     return { result, message: `Stops and backups cannot pull ${image}. ${remedy} ${error.message}` };
   }
+}
+
+function refusal(cause: string): Finding {
+  const remedy = remedyFor(cause) ?? "remove the cause";
+  return { result: "Failed", message: `The pods of stops and backups are refused: ${cause}; ${remedy}` };
 }
 
 /** @returns undefined if the user may not list the nodes. */

@@ -10,7 +10,7 @@ import { defineCommand, type Invocation, type OptionValues } from "../command-de
 import type { Target } from "../connection/connection-flags.ts";
 import { UsageError } from "../errors.ts";
 import { objectTitle, readCluster } from "../fetch-clusters.ts";
-import { requireNoTwin, requireClusterAccepts } from "../submit/check-cluster.ts";
+import { requireClusterAccepts, requireNoTwin } from "../submit/check-cluster.ts";
 import { parseGuarantee } from "../submit/convert-sql-script.ts";
 import { followRollout } from "../submit/follow-rollout.ts";
 import { previewOffline, previewOnServer } from "../submit/preview-submissions.ts";
@@ -22,7 +22,11 @@ import { formatJson } from "../terminal-output-formatting.ts";
 
 const options = {
   name: { type: "string", value: "JETJOB", description: "name of the JetJob; default: from CREATE JOB or the file" },
-  "job-name": { type: "string", value: "NAME", description: "name of a new JetJob's job in Hazelcast, if that differs" },
+  "job-name": {
+    type: "string",
+    value: "NAME",
+    description: "name of a new JetJob's job in Hazelcast, if that differs",
+  },
   class: { type: "string", value: "CLASS", description: "main class; default: from the JAR's manifest" },
   guarantee: {
     type: "string",

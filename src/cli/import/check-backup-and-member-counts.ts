@@ -13,7 +13,8 @@ export function checkBackupTotals(config: Tree, prefix: string, draft: Draft): v
         const text = `backup-count ${sync} plus async-backup-count ${async} must be at most ${maxBackupCount}`;
         draft.note("error", `${prefix}${section}.${name}`, text);
       } else if (Number(sync) === 0 && Number(async) > 0) {
-        const text = "has only asynchronous backups, so a member's failure loses acknowledged writes. Set backup-count to 1 or more";
+        const text =
+          "has only asynchronous backups, so a member's failure loses acknowledged writes. Set backup-count to 1 or more";
         draft.note("warning", `${prefix}${section}.${name}`, text);
       }
     }

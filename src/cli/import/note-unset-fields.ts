@@ -1,10 +1,10 @@
 /** Adds the notes about what the input has not set, or should not set. */
 
-import { discardingMergeProblems } from "../check/check-discarding-merges.ts";
 import { jetClusterSpec } from "../../api/jetcluster/jet-cluster.ts";
-import { asList } from "./yaml-tree.ts";
+import { discardingMergeProblems } from "../check/check-discarding-merges.ts";
 import type { Sources } from "./collect-sources.ts";
 import type { Draft } from "./draft-spec-with-notes.ts";
+import { asList } from "./yaml-tree.ts";
 
 /** Reports where a JetCluster differs from the old cluster because the input left a setting at its default. */
 export function noteChangedDefaults({ deployment }: Sources, draft: Draft): void {
@@ -56,7 +56,11 @@ export function noteRiskySettings(draft: Draft): void {
   const trusted = "config.hazelcast.management-center.trusted-interfaces";
   if (asList(draft.get(trusted)).length > 0) {
     const effect = "so stops and backups cannot read the run-time configuration, and splits can go unnoticed";
-    draft.note("warning", `spec.${trusted}`, `may keep the operator's pods out, ${effect}. Remove it, or add the pod network`);
+    draft.note(
+      "warning",
+      `spec.${trusted}`,
+      `may keep the operator's pods out, ${effect}. Remove it, or add the pod network`,
+    );
   }
   const spec = jetClusterSpec.safeParse(draft.spec).data;
   const problems = spec ? discardingMergeProblems({ spec }) : [];

@@ -1,11 +1,11 @@
 /** Chooses the member through which a command talks to the engine, and opens a port-forward to it. */
 
-import { type ProtocolSession } from "../../engine/protocol/authenticated-session.ts";
-import { EngineError, MalformedError, NoAnswerError } from "../../engine/protocol/errors.ts";
 import type { Duplex } from "node:stream";
 import type { V1Pod, V1Service } from "@kubernetes/client-node";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames, label, port } from "../../api/jetcluster/labels-annotations-and-names.ts";
+import type { ProtocolSession } from "../../engine/protocol/authenticated-session.ts";
+import { EngineError, MalformedError, NoAnswerError } from "../../engine/protocol/errors.ts";
 import { desiredClusterName } from "../../jetcluster/core/desired/desired-state-inputs.ts";
 import { admitsClients } from "../../jetcluster/core/desired/services.ts";
 import { forwardPort } from "../../kube/client/port-forward.ts";
@@ -53,7 +53,9 @@ function refusal({ plugin }: Session, cluster: JetCluster, problem: string): Ref
 async function chooseMember({ client }: Session, cluster: JetCluster): Promise<Member | undefined> {
   const { namespace, name } = cluster.metadata;
   const [statefulSet, pods] = await Promise.all([
-    getIfExists(client.get<KubeObject>({ resource: resources.statefulSets, namespace, name: childNames(name).statefulSet })),
+    getIfExists(
+      client.get<KubeObject>({ resource: resources.statefulSets, namespace, name: childNames(name).statefulSet }),
+    ),
     client.list<V1Pod & KubeObject>(resources.pods, { namespace, labelSelector: `${label.cluster}=${name}` }),
   ]);
   // In a split, writes to a smaller side may be lost when the sides merge.

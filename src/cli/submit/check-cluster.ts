@@ -1,8 +1,8 @@
 /** The checks of the JetCluster that `submit` makes before it uploads or changes anything. */
 
-import { type JetJob } from "../../api/jetjob/jet-job.ts";
-import { jobNameOf } from "../../api/jetjob/labels-annotations-and-names.ts";
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
+import { jobNameOf } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { maxHeapShare, memoryLimitFor, roomForUpload } from "../../hazelcast/heap-capacity.ts";
 import { patchCommand } from "../../jetcluster/core/messages/kubectl-commands.ts";
 import { formatSize } from "../../lib/format-numbers.ts";

@@ -2,7 +2,7 @@
 
 import type { Session } from "../api-server-session.ts";
 import { readCluster } from "../fetch-clusters.ts";
-import { requireNoTwin, requireClusterAccepts } from "./check-cluster.ts";
+import { requireClusterAccepts, requireNoTwin } from "./check-cluster.ts";
 import { manifestOf, type Submission, withOwnState } from "./read-submissions.ts";
 import { checkWrite } from "./write-jet-job.ts";
 

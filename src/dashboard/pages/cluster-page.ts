@@ -20,7 +20,12 @@ export function openClusterPage(context: PageContext, address: ObjectName): () =
   const pods = watchMemberPods(context, address);
   const { api, notify, signal } = context;
   const labelSelector = `${label.archiveOf}=${address.name}`;
-  const archivePods = watchResource<Pod>(api, { resource: resources.pods, namespace: address.namespace, labelSelector }, notify, signal);
+  const archivePods = watchResource<Pod>(
+    api,
+    { resource: resources.pods, namespace: address.namespace, labelSelector },
+    notify,
+    signal,
+  );
   const events = watchEvents(context, address.namespace, clusterEventPattern(address.name));
   const zoneOfNode = createZoneLookup(context);
   const isChanged = createChangeFilter();
@@ -33,7 +38,10 @@ export function openClusterPage(context: PageContext, address: ObjectName): () =
       return (["cluster", "pods", "events"] as const).map((type) => ({ type, part }));
     }
     const presenter = createPresenter({ cluster, jetJobs }, context.api.commands);
-    const view = clusterView({ cluster, jetJobs, pods: pods.objects.list(), archivePods: archivePods.objects.list(), zoneOfNode }, presenter);
+    const view = clusterView(
+      { cluster, jetJobs, pods: pods.objects.list(), archivePods: archivePods.objects.list(), zoneOfNode },
+      presenter,
+    );
     return [
       { type: "cluster", part: withData(scope.clusters.state, view) },
       { type: "pods", part: pods.state },

@@ -7,7 +7,7 @@ import type { EventView, JobMessage, LiveView, LogLine, Part } from "../api-type
 import { createJobLogs, type LogSource } from "../sources/job-logs.ts";
 import { awaitFirstList, type Watched, watchResource, withData } from "../sources/watch-resource.ts";
 import type { Pod } from "../views/cluster-view.ts";
-import { isOfPredecessor, eventViews, jetJobEventPattern } from "../views/event-views.ts";
+import { eventViews, isOfPredecessor, jetJobEventPattern } from "../views/event-views.ts";
 import { engineJobView, jetJobView } from "../views/job-view.ts";
 import { liveView } from "../views/live-view.ts";
 import { engineJobPath, type JobAddress, jetJobPath } from "../views/page-paths.ts";

@@ -1,4 +1,3 @@
-import { nextRun } from "../../lib/cron.ts";
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import { backupSchedule } from "../../api/jetcluster/backup-schedule.ts";
 import type { Condition, JetCluster, JetClusterStatus, MemberStatus } from "../../api/jetcluster/jet-cluster.ts";
@@ -7,6 +6,7 @@ import { usesArchive } from "../../api/jetcluster/spec/lossless-restart.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { memberIp } from "../../jetcluster/core/model/membership/group-members-by-view.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
+import { nextRun } from "../../lib/cron.ts";
 import { summarizeAutoscaling } from "../../views/autoscaling-summary.ts";
 import { findObstacles, findRisks } from "../../views/blockers-and-risks.ts";
 import { describeMemberHeap } from "../../views/member-heaps.ts";
@@ -52,19 +52,26 @@ export function clusterView(facts: ClusterFacts, presenter: Presenter): ClusterV
     row,
     clusterState,
     members: members.map((member) => memberView(member, facts)),
-    quorum: expectsGaps ? undefined : quorum && {
-      ...quorum,
-      neededBy: quorum.neededBy && mask(quorum.neededBy),
-      margin: quorum.live - quorum.needed,
-    },
+    quorum: expectsGaps
+      ? undefined
+      : quorum && {
+          ...quorum,
+          neededBy: quorum.neededBy && mask(quorum.neededBy),
+          margin: quorum.live - quorum.needed,
+        },
     sides: splitSides(cluster.status ?? {}),
     operation: operation && operationView(cluster, operation, presenter),
     lastOperation: lastOperation && { ...lastOperation, message: lastOperation.message && mask(lastOperation.message) },
     blockers: findObstacles(cluster)
       .map((obstacle) => withAcceptCommands(commands, cluster, withConnectionFlags(commands, cluster, obstacle)))
       .map((obstacle) => blockerView(obstacle, presenter)),
-    risks: findRisks(cluster).filter((risk) => !isExpected(risk)).map((risk) => conditionView(risk, maskAndRewrite)),
-    conditions: conditions.map((condition) => ({ ...conditionView(condition, maskAndRewrite), ...(isExpected(condition) && { needsAttention: false }) })),
+    risks: findRisks(cluster)
+      .filter((risk) => !isExpected(risk))
+      .map((risk) => conditionView(risk, maskAndRewrite)),
+    conditions: conditions.map((condition) => ({
+      ...conditionView(condition, maskAndRewrite),
+      ...(isExpected(condition) && { needsAttention: false }),
+    })),
     autoscaling: summarizeAutoscaling(cluster, mask),
     backups: backupsView(facts, maskAndRewrite),
     jobs: jobRows(facts, presenter),

@@ -1,4 +1,4 @@
-import { type JetJob } from "../../api/jetjob/jet-job.ts";
+import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { type KubeEvent, lastSeenTime, occurrenceCount } from "../../views/kubernetes-events.ts";
 import type { EventView } from "../api-types.ts";
 import type { Presenter } from "./presenter.ts";

@@ -54,7 +54,12 @@ export function operationView(cluster: JetCluster, operation: Operation, { mask 
   // The restore pod already reads the archive while the members join.
   const progress = ["Joining", "Leaving", "Replacing"].includes(current)
     ? members
-    : archive && { done: archive.entries, total: archive.entriesTotal, unit: "entries", secondsLeft: archive.secondsLeft };
+    : archive && {
+        done: archive.entries,
+        total: archive.entriesTotal,
+        unit: "entries",
+        secondsLeft: archive.secondsLeft,
+      };
   const details = { state: currentState(cluster), detail: waitingFor && mask(waitingFor), since, progress };
   const steps = listSteps(plannedSteps(cluster, operation), current, stepTitles, details);
   return { title: operationTitle(operation), startedAt, steps };
@@ -110,7 +115,11 @@ export function rolloutView(job: JetJob, rollout: Rollout, { mask }: Presenter):
   const replacement = kind === "Upgrade" || step === "Copying" ? ["Copying", "Canceling"] : [];
   const middle = replacement.length === 0 && step === "Canceling" ? [step] : replacement;
   const planned = ["Preparing", ...middle, "Submitting", "Verifying"];
-  const steps = listSteps(planned, step, rolloutStepTitles, { state: currentState(job), detail: waitingFor && mask(waitingFor), since });
+  const steps = listSteps(planned, step, rolloutStepTitles, {
+    state: currentState(job),
+    detail: waitingFor && mask(waitingFor),
+    since,
+  });
   return { title: rolloutTitle(rollout), startedAt, steps };
 }
 

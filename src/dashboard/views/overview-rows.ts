@@ -1,8 +1,7 @@
-import { isOutdatedStatus } from "../../views/outdated-status.ts";
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
-import { jobNameOf, dryRunJobName } from "../../api/jetjob/labels-annotations-and-names.ts";
+import { dryRunJobName, jobNameOf } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { describeFlowWarnings } from "../../jetjob/core/status/flow-status.ts";
 import { truncateText } from "../../lib/truncate-text-and-format-time.ts";
 import { wantedMembers } from "../../views/autoscaling-summary.ts";
@@ -10,6 +9,7 @@ import { findObstacles, findRisks, unobservedSpecObstacles } from "../../views/b
 import { summarizeHealth } from "../../views/health-and-job-summaries.ts";
 import { currentJobError, findJetJobObstacles, summarizeJetJobHealth } from "../../views/jet-job-summaries.ts";
 import { findJobLoad } from "../../views/job-load-summaries.ts";
+import { isOutdatedStatus } from "../../views/outdated-status.ts";
 import type { ClusterRow, JobRow, Severity } from "../api-types.ts";
 import { operationTitle, rolloutTitle } from "./operation-steps.ts";
 import { clusterPath, engineJobPath, jetJobPath } from "./page-paths.ts";
@@ -89,7 +89,10 @@ const savedStatus = "SAVED";
 /** Includes the jobs that only the archive of a stopped cluster has. */
 export function engineJobs({ status: { jobs = [], savedJobs = [] } = {} }: JetCluster): EngineJob[] {
   const saved = savedJobs.filter(({ id }) => !jobs.some((job) => job.id === id));
-  return [...jobs, ...saved.map((job) => ({ ...job, status: savedStatus, reason: "It comes back with the cluster's start." }))];
+  return [
+    ...jobs,
+    ...saved.map((job) => ({ ...job, status: savedStatus, reason: "It comes back with the cluster's start." })),
+  ];
 }
 
 function jobsWithoutJetJob(cluster: JetCluster, jetJobs: readonly JetJob[]): EngineJob[] {

@@ -83,7 +83,10 @@ test("after a restore of etcd, a stopped cluster asks before it starts from an o
   }
   await scaleOperator(1);
   await plugin("start", "orders");
-  const { status } = await cluster.waitFor("the question", (now) => now.status?.blockedBy?.[0]?.check === "RestoreFailed");
+  const { status } = await cluster.waitFor(
+    "the question",
+    (now) => now.status?.blockedBy?.[0]?.check === "RestoreFailed",
+  );
   expect(status?.blockedBy?.[0]).toMatchObject({
     observed: naming("NewerCopyExists", "archive-2"),
     remedy: naming("kubectl jet backup restore orders"),

@@ -129,7 +129,13 @@ test("the final copy has every entry", async () => {
 
 test("a JetJob continues with exact results, but only when the user allows it", async () => {
   const job = testedJob(cluster, "payment-totals", () => operator);
-  await job.apply({ ...exampleJob, cluster: cluster.name, jobName: "totals", adopt: true, jar: { ...exampleJob.jar, image: jarImage } });
+  await job.apply({
+    ...exampleJob,
+    cluster: cluster.name,
+    jobName: "totals",
+    adopt: true,
+    jar: { ...exampleJob.jar, image: jarImage },
+  });
   await job.waitFor("the hold", ({ status }) => status?.blockedBy?.[0]?.check === "HeldByCluster");
   await follow(resume);
   await job.ready();

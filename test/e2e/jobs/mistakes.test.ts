@@ -1,5 +1,5 @@
 /** Mistakes and failures that a JetJob must survive. Each test has its own JetJob, so that they can run concurrently. */
-import { runPlugin } from "../support/operator/plugin-from-source.ts";
+
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -28,6 +28,7 @@ import { testedEngines } from "../support/members/engines.ts";
 import { testedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
+import { runPlugin } from "../support/operator/plugin-from-source.ts";
 
 const version = testedEngines[0]!;
 const cluster = testedCluster("jet-e2e-job-mistakes", "orders");
@@ -244,7 +245,10 @@ describe.concurrent("with several JetJobs in one cluster", testOptions, () => {
     const copy = await upgrade("v3");
     await rollback("--state=previous");
     const { spec, status } = await job.ready();
-    expect([spec.jar, status?.revisions?.[0]?.startedFrom]).toEqual([versionedSpec(job.name, { version: "v1" }).jar, copy]);
+    expect([spec.jar, status?.revisions?.[0]?.startedFrom]).toEqual([
+      versionedSpec(job.name, { version: "v1" }).jar,
+      copy,
+    ]);
     await job.remove();
   });
 

@@ -176,7 +176,10 @@ describe("a job's page", () => {
     const steps = [{ title: "Prepare", state: "stalled", detail: "a JAR" }] as const;
     const rollout = { title: "Deploying revision 1", startedAt: new Date().toISOString(), steps };
     const warnings = [{ reason: "ResultsMayChange", message: "a restart repeats items" }];
-    await show(jobPath, jobMessages({ ...stableJob, rollout, warnings, lastSnapshot: undefined }, { state: "loading" }));
+    await show(
+      jobPath,
+      jobMessages({ ...stableJob, rollout, warnings, lastSnapshot: undefined }, { state: "loading" }),
+    );
     expect(await region(page, rollout.title).locator("[aria-current=step]").textContent()).toBe("PrepareStalled");
     await waitForText(region(page, "Warnings"), "a restart repeats items");
     expect(await region(page, "Snapshots").textContent()).not.toContain("guarantee");

@@ -1,11 +1,11 @@
 /** Implements `kubectl jet backup restore` with `--map` or `--job`, which leaves the cluster running. */
 
-import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { V1Job } from "@kubernetes/client-node";
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { repairRun } from "../../../api/jetcluster/partial-restore-reports.ts";
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { isSplitNotice } from "../../../api/reasons/split-phrase.ts";
 import { partialRestoreFacts } from "../../../jetcluster/core/model/archive/partial-restore.ts";
 import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
@@ -99,8 +99,11 @@ export async function restorePart(call: Call, requested: RestoredPart, source: B
 async function withJetJobNames(session: Session, cluster: JetCluster, part: RestoredPart): Promise<RestoredPart> {
   const jetJobs = part.kind === "job" ? await listJetJobsOf(session, cluster) : [];
   const jetJob =
-    jetJobs.find((each) => jobNameOf(each) === part.name) ?? jetJobs.find(({ metadata }) => metadata.name === part.name);
-  return jetJob ? { ...part, name: jobNameOf(jetJob), as: part.as === part.name ? jetJob.metadata.name : part.as } : part;
+    jetJobs.find((each) => jobNameOf(each) === part.name) ??
+    jetJobs.find(({ metadata }) => metadata.name === part.name);
+  return jetJob
+    ? { ...part, name: jobNameOf(jetJob), as: part.as === part.name ? jetJob.metadata.name : part.as }
+    : part;
 }
 
 /** The Job of an interrupted restore protects its backup, so it is deleted only at the last moment. */

@@ -2,7 +2,12 @@
 
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
-import { jetJobKind, jetJobResource, jobFinalizer, jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import {
+  jetJobKind,
+  jetJobResource,
+  jobFinalizer,
+  jobLabel,
+} from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { ledgerKey, readJobLedger } from "../../../jetjob/core/ledger/ledger.ts";
 import { keyOf, objectKey, resources } from "../../../kube/resource-types.ts";
 import { printableText } from "../../../terminal/escape-control-characters.ts";
@@ -102,6 +107,12 @@ function cancelingJetJob({ namespace, name, cluster, jobName }: RetainedState) {
     apiVersion: jetJobKind.apiVersion,
     kind: jetJobKind.kind,
     metadata: { namespace, name, finalizers: [jobFinalizer] },
-    spec: { cluster, jobName, suspend: true, deletionPolicy: "Cancel", sql: { statement: "SINK INTO unused VALUES (0, 0)" } },
+    spec: {
+      cluster,
+      jobName,
+      suspend: true,
+      deletionPolicy: "Cancel",
+      sql: { statement: "SINK INTO unused VALUES (0, 0)" },
+    },
   };
 }

@@ -26,7 +26,9 @@ export function BackupsPanel({ backups }: { readonly backups: BackupsView }) {
         </Notice>
       )}
       <dl class="panel-body facts">
-        <Fact label="A recovery returns">{onVolume ? <VolumeBackup backup={onVolume} /> : inBucket ? "The copy in the bucket" : "Nothing yet"}</Fact>
+        <Fact label="A recovery returns">
+          {onVolume ? <VolumeBackup backup={onVolume} /> : inBucket ? "The copy in the bucket" : "Nothing yet"}
+        </Fact>
         <Fact label="Without the volume">
           {inBucket ? (
             <>
@@ -71,7 +73,9 @@ function Schedule({ schedule }: Pick<BackupsView, "schedule">) {
   return (
     <>
       <code>{cron}</code> ({timeZone})
-      {nextAt && <p class="muted small">Next: {new Date(nextAt).toLocaleString(undefined, { timeZoneName: "short" })}</p>}
+      {nextAt && (
+        <p class="muted small">Next: {new Date(nextAt).toLocaleString(undefined, { timeZoneName: "short" })}</p>
+      )}
     </>
   );
 }

@@ -12,9 +12,7 @@ export function SnapshotsPanel({ job }: { readonly job: JobView }) {
   return (
     <Panel title="Snapshots" aside="Refreshed every five minutes">
       <dl class="panel-body facts">
-        <Fact label="Latest">
-          {lastSnapshot ? <Ago at={lastSnapshot.completedAt} /> : none}
-        </Fact>
+        <Fact label="Latest">{lastSnapshot ? <Ago at={lastSnapshot.completedAt} /> : none}</Fact>
         <Fact label="Size">{lastSnapshot && formatShortSize(lastSnapshot.bytes)}</Fact>
         <Fact label="Duration">{lastSnapshot && formatMillis(lastSnapshot.durationMillis)}</Fact>
         <Fact label="Copies">{snapshotCopies.length > 0 ? <code>{snapshotCopies.join(", ")}</code> : "None"}</Fact>

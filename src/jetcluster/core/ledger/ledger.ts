@@ -173,7 +173,9 @@ export const ledgerSchema = z.object({
   memoryRisk: z.object({ generation: z.int(), at: z.string() }).optional(),
   jobs: jobRecordsSchema.optional(),
   /** The JetJob that may replace its job now, and the token of its `status.lockRequest`. */
-  jobLock: z.object({ name: z.string(), jobName: z.string().exactOptional(), uid: z.string(), token: z.string() }).optional(),
+  jobLock: z
+    .object({ name: z.string(), jobName: z.string().exactOptional(), uid: z.string(), token: z.string() })
+    .optional(),
   /** When the lock was last released. A backup that began earlier may lack the job that was being replaced. */
   jobLockReleasedAt: z.string().optional(),
   changing: membershipChangeSchema.optional(),

@@ -1,9 +1,8 @@
 /** Executes one effect of the JetJob planner. */
 
-import { writeStamp } from "./publish-stamp.ts";
 import { fieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
-import { jobNameOf, jetJobResource, jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { jetJobResource, jobFinalizer, jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
 import type { Answer } from "../../../engine/known-or-unknown.ts";
 import type { JsonPatchOperation } from "../../../kube/client/client.ts";
@@ -16,6 +15,7 @@ import { formatJobStamp } from "../../core/ledger/job-stamp.ts";
 import type { JobLedger } from "../../core/ledger/ledger.ts";
 import type { JobEffect } from "../../core/plan/step/step.ts";
 import { rememberPatch } from "../per-job-state.ts";
+import { writeStamp } from "./publish-stamp.ts";
 import { removeJarsOfDeletedJob } from "./remove-unused-jars.ts";
 import { adoptConfigMap, createHelper, deleteHelper, type EffectContext, writeLedger } from "./write-children.ts";
 

@@ -1,5 +1,5 @@
-import { type Answer } from "../../../engine/known-or-unknown.ts";
-import { type MemberTarget } from "../../../engine/jobs/client.ts";
+import type { MemberTarget } from "../../../engine/jobs/client.ts";
+import type { Answer } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import { formatJobStamp } from "../../core/ledger/job-stamp.ts";

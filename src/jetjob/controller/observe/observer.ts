@@ -1,10 +1,10 @@
 /** Builds the observation of a JetJob from the caches, the API server and the members. */
 
-import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { V1ConfigMap, V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { childNames, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
 import { jetJobsOfCluster } from "../../../jetcluster/controller/watch-jet-jobs.ts";
 import {

@@ -1,8 +1,8 @@
 /** Builds the command that runs the launcher in the engine's image. `Options.java` reads its arguments. */
 
-import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { isTestedVersion } from "../../../api/common/tested-versions.ts";
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { at } from "../../../hazelcast/config-tree.ts";
 import type { DesiredContext } from "../../../jetcluster/core/desired/desired-state-inputs.ts";
 import { helperPodSettings, memberEnvironment } from "../../../jetcluster/core/desired/helper-pod-settings.ts";

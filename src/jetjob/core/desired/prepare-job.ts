@@ -1,10 +1,11 @@
 import type { V1Container, V1EnvVar, V1Job } from "@kubernetes/client-node";
 import { operatorNamePrefix } from "../../../api/jetcluster/labels-annotations-and-names.ts";
-import { jobNameOf,
+import {
   dryRunJobName,
   type HelperTask,
   helperContainerName,
   jarContainerName,
+  jobNameOf,
 } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { memberEnvironment } from "../../../jetcluster/core/desired/helper-pod-settings.ts";
 import { type PodPart, partsDirectory, resourceRequirements } from "../../../lib/pod-template-fragment.ts";

@@ -6,7 +6,7 @@
 import type { V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
-import { jobNameOf, jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { jobFinalizer, jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { snapshotAnnotation } from "../../../api/jetjob/snapshot-request.ts";
 import { describeClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { Millis } from "../../../lib/millis.ts";

@@ -1,6 +1,6 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
-import { jobNameOf, jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { jobLabel, jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { type JobLedgerReading, ledgerKey, readJobLedger } from "./ledger.ts";
 
 /** A ledger without an owner is taken over, because it was retained or a backup tool has restored it. */

@@ -18,7 +18,15 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
   const epoch = id === undefined && !rollout ? 1 : Math.floor(now / 1_000);
   const lastRevision = Math.max(number, rollout?.revision ?? 0, ...revisions.map(({ revision }) => revision));
   const restart = { seen: restartHash(jetJob) };
-  const empty: JobLedger = { v: jobLedgerVersion, epoch, lastRevision, restart, programs: {}, ...recoverSeek(jetJob), ...(spec.jobName !== undefined && { jobName: spec.jobName }) };
+  const empty: JobLedger = {
+    v: jobLedgerVersion,
+    epoch,
+    lastRevision,
+    restart,
+    programs: {},
+    ...recoverSeek(jetJob),
+    ...(spec.jobName !== undefined && { jobName: spec.jobName }),
+  };
   if (id === undefined) return empty;
   const program = programOf(spec);
   const revision = { number, hash: status.programHash ?? unknownProgram };

@@ -1,4 +1,4 @@
-import { jobNameOf, jobFinalizer } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { jobFinalizer, jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { hasUsedCluster, isJobOf, type JobLedger, knowsJob } from "../ledger/ledger.ts";
 import { deletionPolicyInEffect } from "../model/deletion-policy.ts";

@@ -10,7 +10,7 @@ import { recordStartFromDecision } from "./checks/start-from-is-new.ts";
 import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up.ts";
 import { planDeletion } from "./deletion.ts";
 import { findLoss, handleMissingJob, hasNewStartFrom, planAfterFailedStart } from "./handle-missing-job.ts";
-import { otherJobName, identifyOtherJob, recordSubmittedJob } from "./identify-job.ts";
+import { identifyOtherJob, otherJobName, recordSubmittedJob } from "./identify-job.ts";
 import { beginSeek, recordSeekResult, recordSkippedRecords } from "./kafka-requests.ts";
 import { handleSnapshotRequest } from "./named-snapshots.ts";
 import { recognizeStampedJob } from "./recognize-job.ts";

@@ -1,6 +1,6 @@
 /** Continues from the stamp in the cluster when it knows more than the ledger, as it does for a recreated JetJob. */
 
-import { jobNameOf, isSnapshotCopyOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { isSnapshotCopyOf, jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { labelOfSnapshot } from "../../../api/jetjob/snapshot-request.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
 import { hasUsedCluster, type JobLedger, knowsJob } from "../ledger/ledger.ts";
@@ -8,7 +8,7 @@ import type { JobContext } from "../model/job-context.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
 import { withDoubtfulStartFrom } from "./checks/start-from-is-new.ts";
 import { otherJobName, owning } from "./identify-job.ts";
-import { waitFor, type JobStep, normal, record } from "./step/step.ts";
+import { type JobStep, normal, record, waitFor } from "./step/step.ts";
 
 export function recognizeStampedJob(context: JobContext): JobStep | undefined {
   const { ledger, active, engine } = context;
@@ -61,6 +61,8 @@ function withStamp(context: JobContext, stamp: JobStamp): JobLedger {
 
 /** The JetJob deletes its copies in the end, so it takes over none that another JetJob or a user has named. */
 function mergedCopies({ ledger, jetJob }: JobContext, { copies = [] }: JobStamp): JobLedger["copies"] {
-  const stamped = copies.filter(({ name }) => name === jobNameOf(jetJob) || isSnapshotCopyOf(jetJob.metadata.name, name));
+  const stamped = copies.filter(
+    ({ name }) => name === jobNameOf(jetJob) || isSnapshotCopyOf(jetJob.metadata.name, name),
+  );
   return [...(ledger.copies ?? []).filter(({ name }) => !stamped.some((copy) => copy.name === name)), ...stamped];
 }

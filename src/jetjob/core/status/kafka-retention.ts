@@ -37,5 +37,7 @@ export function retentionWarnings(
     return warn(`the job has saved no position since ${lastSnapshot?.completedAt}, and ${limit}; let the job run`);
   const old = kafka?.oldInput;
   if (!old || old.at < savedAt - oldInputMillis) return [];
-  return warn(`unread records are past half of their retention in ${summarizeLines(old.lines, 3)}; give the job more CPU`);
+  return warn(
+    `unread records are past half of their retention in ${summarizeLines(old.lines, 3)}; give the job more CPU`,
+  );
 }

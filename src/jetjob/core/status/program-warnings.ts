@@ -1,9 +1,9 @@
 /** Warns about what the preparation has found in a program that runs now, but can give wrong results later. */
 
-import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { describeLostRecords } from "../../../api/common/lost-records.ts";
 import { statusLimit } from "../../../api/common/validation-limits.ts";
 import type { JetJobStatus } from "../../../api/jetjob/jet-job.ts";
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { numberedStages, type RestartRisk } from "../../../hazelcast/state-shape.ts";
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import type { JobLedger } from "../ledger/ledger.ts";

@@ -36,7 +36,9 @@ function submit(file: string, content: string | Uint8Array, ...more: string[]) {
 
 test("names every statement that it refuses", async () => {
   const script = `INSERT INTO a VALUES (1, 2);\nCREATE JOB fill AS ${sink};\nALTER JOB fill SUSPEND;\nDROP JOB fill;`;
-  expect((await submit("a.sql", script)).errors).toMatch(/line 1: "INSERT INTO", line 3: "ALTER JOB", line 4: "DROP JOB"/);
+  expect((await submit("a.sql", script)).errors).toMatch(
+    /line 1: "INSERT INTO", line 3: "ALTER JOB", line 4: "DROP JOB"/,
+  );
 });
 
 describe("a JAR", () => {
@@ -394,8 +396,16 @@ describe("the rollout", () => {
   });
 
   test.each([
-    ["names the job that the SQL shell has started", [], { code: 0, printed: expect.stringContaining("jobName: Sum_1") }],
-    ["does not duplicate that job", ["--name=sum-1"], { code: 1, errors: expect.stringContaining("would run beside it") }],
+    [
+      "names the job that the SQL shell has started",
+      [],
+      { code: 0, printed: expect.stringContaining("jobName: Sum_1") },
+    ],
+    [
+      "does not duplicate that job",
+      ["--name=sum-1"],
+      { code: 1, errors: expect.stringContaining("would run beside it") },
+    ],
   ])("%s", async (_, earlierFlags, expected) => {
     api.instead = () => false;
     const script = `CREATE JOB Sum_1 AS ${sink}`;

@@ -123,7 +123,10 @@ test("reports another edition, version and name, and a missing memory limit", as
 test.each([
   ["hazelcast: {management-center: {trusted-interfaces: [192.0.2.*]}}", /^warning .*trusted-interfaces.*pod network/m],
   ["hazelcast: {map: {a: {backup-count: 0, async-backup-count: 1}}}", /^warning .*map\.a: has only asynchronous/m],
-  ["hazelcast: {map: {a: {merge-policy: {class-name: DiscardMergePolicy}}}}", /^warning .*DiscardMergePolicy can lose/m],
+  [
+    "hazelcast: {map: {a: {merge-policy: {class-name: DiscardMergePolicy}}}}",
+    /^warning .*DiscardMergePolicy can lose/m,
+  ],
   [vendorCluster("moduleDeployment: {configMaps: [classes]}"), /^warning .*moduleDeployment.*spec\.classPath/m],
 ])("%s is converted with a warning", async (text, warning) => {
   expect(await importText(text)).toMatchObject({ code: 0, errors: expect.stringMatching(warning) });
@@ -131,6 +134,8 @@ test.each([
 
 test("a vendor's JetJob keeps the name of its job", async () => {
   const spec = "name: Fraud Scores, hazelcastResourceName: shop, jarName: a.jar";
-  const { printed } = await importText(`{apiVersion: hazelcast.com/v1alpha1, kind: JetJob, metadata: {name: fraud}, spec: {${spec}}}`);
+  const { printed } = await importText(
+    `{apiVersion: hazelcast.com/v1alpha1, kind: JetJob, metadata: {name: fraud}, spec: {${spec}}}`,
+  );
   expect(parse(printed).spec.jobName).toBe("Fraud Scores");
 });

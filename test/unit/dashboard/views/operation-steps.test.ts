@@ -3,7 +3,7 @@ import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluste
 import type { OperationView } from "../../../../src/dashboard/api-types.ts";
 import { operationView, rolloutView } from "../../../../src/dashboard/views/operation-steps.ts";
 import { cluster } from "../../cli/cluster-fixture.ts";
-import { jetJob, stalledStatus, since } from "../../cli/jetjob/job-fixture.ts";
+import { jetJob, since, stalledStatus } from "../../cli/jetjob/job-fixture.ts";
 import { presenter } from "./presenter-fixture.ts";
 
 const outline = ({ steps }: OperationView) =>

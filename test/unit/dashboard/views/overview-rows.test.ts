@@ -1,8 +1,8 @@
-import { markOutdated } from "../../../../src/views/outdated-status.ts";
 import { expect, test } from "vitest";
 import type { JetClusterStatus } from "../../../../src/api/jetcluster/jet-cluster.ts";
 import type { JetJobStatus } from "../../../../src/api/jetjob/jet-job.ts";
 import { clusterRow, type EngineJob, jobRows } from "../../../../src/dashboard/views/overview-rows.ts";
+import { markOutdated } from "../../../../src/views/outdated-status.ts";
 import { cluster, condition } from "../../cli/cluster-fixture.ts";
 import { jetJob, jobId, since, stalledStatus } from "../../cli/jetjob/job-fixture.ts";
 import { presenter } from "./presenter-fixture.ts";
@@ -91,7 +91,10 @@ test("a red row is called neither Ready nor Stable", () => {
 
 test("a stopped cluster lists and counts its saved jobs", () => {
   const savedJobs = [{ id: jobId }, { id: "0a1b-2c3d-4e5f-0002", name: "ingest_trades" }];
-  const objects = { cluster: cluster("orders", { jobs: [], jobsSummary: "0/0", savedJobs }), jetJobs: [jetJob("fraud")] };
+  const objects = {
+    cluster: cluster("orders", { jobs: [], jobsSummary: "0/0", savedJobs }),
+    jetJobs: [jetJob("fraud")],
+  };
   expect(jobRows(objects, presenter)).toMatchObject([
     { name: "fraud" },
     { name: "ingest_trades", status: "SAVED", severity: "idle" },
@@ -102,7 +105,9 @@ test("a stopped cluster lists and counts its saved jobs", () => {
 test("no job is green without an operator, and a failed preparation is not called progress", () => {
   const running = cluster("orders", { jobs: [{ id: "1", status: "RUNNING" }] });
   const outdated = markOutdated(running, { observed: "no operator runs", since });
-  expect(jobRows({ cluster: outdated, jetJobs: [jetJob("fraud", stalledStatus("PreparationFailed"))] }, presenter)).toMatchObject([
+  expect(
+    jobRows({ cluster: outdated, jetJobs: [jetJob("fraud", stalledStatus("PreparationFailed"))] }, presenter),
+  ).toMatchObject([
     { status: "PreparationFailed", severity: "problem" },
     { status: "RUNNING", severity: "warning" },
   ]);

@@ -34,7 +34,9 @@ export function Chart({ definition, history, isMeasured }: ChartProps) {
       </figcaption>
       <div ref={ref} class="plot" aria-hidden="true" />
       {isEmpty && (
-        <p class="chart-empty">{isMeasured && history.length < 2 ? "Collecting samples…" : "The engine reports no value."}</p>
+        <p class="chart-empty">
+          {isMeasured && history.length < 2 ? "Collecting samples…" : "The engine reports no value."}
+        </p>
       )}
     </figure>
   );

@@ -47,7 +47,12 @@ export function LoadCharts({ live, history, selected, onSelect }: LoadChartsProp
     <Panel title="Load" aside={picker}>
       <div class="charts">
         {charts.map((definition) => (
-          <Chart key={definition.title} definition={definition} history={history} isMeasured={live.note === undefined} />
+          <Chart
+            key={definition.title}
+            definition={definition}
+            history={history}
+            isMeasured={live.note === undefined}
+          />
         ))}
       </div>
     </Panel>

@@ -3,7 +3,6 @@
  * status, which can lag behind. What helper pods inherit is in desired/helper-pod-settings.ts.
  */
 
-import { engineNameOf } from "./jet-job-facts.ts";
 import type { V1Pod, V1StatefulSet } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
@@ -21,6 +20,7 @@ import { podFacts, statefulSetFacts } from "../pods/kubernetes-objects-to-facts.
 import { allowsVersion, minorVersion } from "../spec/compare-minor-versions.ts";
 import { acceptanceValue, acceptValueCommand } from "../spec/risk-acceptance-annotation.ts";
 import { runningClusterName } from "../spec/stop-or-restart-needed.ts";
+import { engineNameOf } from "./jet-job-facts.ts";
 
 export interface ClusterUnavailable {
   /**

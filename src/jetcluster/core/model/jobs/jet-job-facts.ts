@@ -32,7 +32,8 @@ export type JetJobsFacts =
   | { readonly known: false; readonly loading: boolean };
 
 /** Returns the engine's name for the job of a JetJob, or of the holder of the lock. */
-export const engineNameOf = ({ name, jobName }: { readonly name: string; readonly jobName?: string | undefined }) => jobName ?? name;
+export const engineNameOf = ({ name, jobName }: { readonly name: string; readonly jobName?: string | undefined }) =>
+  jobName ?? name;
 
 export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
   return {

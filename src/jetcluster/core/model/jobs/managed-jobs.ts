@@ -51,7 +51,10 @@ export function isResumeLeftToJetJob(context: ClusterContext, id: string): boole
  */
 export function isDryRun(observation: Observation, name: string | undefined): boolean {
   if (!name?.endsWith(dryRunJobName(""))) return false;
-  if (areJetJobsLoading(observation) || knownJetJobs(observation).some((jetJob) => name === dryRunJobName(engineNameOf(jetJob))))
+  if (
+    areJetJobsLoading(observation) ||
+    knownJetJobs(observation).some((jetJob) => name === dryRunJobName(engineNameOf(jetJob)))
+  )
     return true;
   // A dry run can outlive a JetJob that is deleted during its preparation.
   return unfinishedJobs(observation).some(

@@ -62,7 +62,12 @@ export function nextLockRequest(context: ClusterContext): JobLock | undefined {
   if (!oldest || !ledger || ledger.jobLock || context.deleting) return undefined;
   const isAvailable = isLedgerIdle(ledger) && !ledger.stopped && describeUnresolvedLoss(ledger) === undefined;
   return isAvailable && canReplaceJobs(context)
-    ? { name: oldest.name, uid: oldest.uid, token: oldest.token, ...(oldest.jobName !== undefined && { jobName: oldest.jobName }) }
+    ? {
+        name: oldest.name,
+        uid: oldest.uid,
+        token: oldest.token,
+        ...(oldest.jobName !== undefined && { jobName: oldest.jobName }),
+      }
     : undefined;
 }
 

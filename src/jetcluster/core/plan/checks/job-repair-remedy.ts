@@ -1,12 +1,12 @@
 /** Describes the repair of a loss that has affected only jobs. Each JetJob's own status has its complete command. */
 
-import { engineNameOf } from "../../model/jobs/jet-job-facts.ts";
 import { knownJobs, showsLostJobData } from "../../../../hazelcast/job-status.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { patchCommand, restoreJobCommand } from "../../messages/kubectl-commands.ts";
 import { jobRepairPhrase, manualRepairPhrase } from "../../messages/recognized-phrases.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
+import { engineNameOf } from "../../model/jobs/jet-job-facts.ts";
 import { knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
 import { asRepairSource, mayHaveJob } from "../../model/loss/job-repair-source.ts";

@@ -3,13 +3,13 @@
  * job, so the last good copy is exempt from retention until the job runs again and a newer copy has it.
  */
 
-import { engineNameOf } from "../../model/jobs/jet-job-facts.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { knownJobs } from "../../../../hazelcast/job-status.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
+import { engineNameOf } from "../../model/jobs/jet-job-facts.ts";
 import { areJetJobsUnknown, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { asRepairSource, copyForJobRepair, mayHaveJob } from "../../model/loss/job-repair-source.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";

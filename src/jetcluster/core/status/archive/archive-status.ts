@@ -1,10 +1,10 @@
-import { isStateOnVolumeOnly } from "../../model/archive/restore-request-annotation.ts";
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { archiveKind } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
+import { isStateOnVolumeOnly } from "../../model/archive/restore-request-annotation.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import { archiveBytesPerSecond } from "../conditions/lossless-ready-in-archive-mode.ts";
 

@@ -1,9 +1,9 @@
-import { engineNameOf } from "../../model/jobs/jet-job-facts.ts";
 import { describeLostRecords } from "../../../../api/common/lost-records.ts";
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { mayAcknowledgeRecords } from "../../ledger/ledger.ts";
 import { type ClusterContext, hasLedger } from "../../model/cluster-context.ts";
 import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
+import { engineNameOf } from "../../model/jobs/jet-job-facts.ts";
 import { hasDamagedSnapshot, isRunningOrStarting, nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { isRetainedJob, jobsWithoutDryRuns, knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { isLongUnchecked } from "../../model/jobs/snapshot-completeness.ts";

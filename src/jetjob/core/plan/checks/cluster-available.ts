@@ -1,7 +1,7 @@
 /** The gates on the JetJob's cluster. Nothing is submitted, resumed, copied or canceled while one of them fails. */
 
-import { jobNameOf } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
+import { jobNameOf } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import type { JobBlockReason } from "../../../../api/reasons/job-reasons.ts";
 import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
 import { patchCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";

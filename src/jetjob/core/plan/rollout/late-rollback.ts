@@ -3,7 +3,7 @@
  * The user decides, because item counts are only sampled: the revision may have committed output between two samples.
  */
 
-import { type JetJob } from "../../../../api/jetjob/jet-job.ts";
+import type { JetJob } from "../../../../api/jetjob/jet-job.ts";
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
 import { isPlainObject } from "../../../../lib/hash.ts";
 import { isSecretName, withoutSecrets } from "../../../../lib/mask-secrets.ts";

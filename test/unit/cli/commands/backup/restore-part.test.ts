@@ -192,7 +192,7 @@ test.each([
   "--bucket-of=-",
   "--map=a --job=b",
   "--job=a --replace",
-    "--map=a --as=__jet.records",
+  "--map=a --as=__jet.records",
   "--map=a --suspend-jobs",
   "--map=a --new-volume",
   "--map=a --bucket-of=- --from=volume",
@@ -257,7 +257,11 @@ describe("before a loss is acknowledged", () => {
     installLoss();
     const command = 'kubectl jet backup restore … {"snapshot":"fraud.backup-3-3333333333333333","token":"repair-2"}';
     api.objects["jetjobs"] = [
-      { metadata: { name: "fraud", namespace: "shop" }, spec: { cluster: "orders" }, status: { blockedBy: [{ command }] } } as never,
+      {
+        metadata: { name: "fraud", namespace: "shop" },
+        spec: { cluster: "orders" },
+        status: { blockedBy: [{ command }] },
+      } as never,
     ];
     expect((await restore(succeeds, "--job=fraud")).printed).toContain("token: repair-2");
   });

@@ -32,7 +32,9 @@ test("warns after half of the retention, also while the cluster is stopped", () 
 
 test("warns of a backlog until the job has caught up", () => {
   const behind = (secondsAgo: number) =>
-    edit(reading, { details: { kafka: { retention, oldInput: section(["partition 3 of topic payments"], secondsAgo) } } });
+    edit(reading, {
+      details: { kafka: { retention, oldInput: section(["partition 3 of topic payments"], secondsAgo) } },
+    });
   expect(statusOf(behind(60)).warnings).toEqual([{ reason: "InputExpiring", message: naming("partition 3") }]);
   expect(statusOf(behind(200)).warnings).toBeUndefined();
 });
