@@ -126,7 +126,7 @@ public final class KafkaRetention {
             Object result =
                     call(api.getMethod("describeConfigs", Collection.class), admin, Collections.singleton(resource));
             Future<?> configs = (Future<?>) call(result.getClass().getMethod("all"), result);
-            return ((Map<?, ?>) configs.get(TIMEOUT.getSeconds(), TimeUnit.SECONDS)).get(resource);
+            return ((Map<?, ?>) configs.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)).get(resource);
         } finally {
             call(api.getMethod("close", Duration.class), admin, Duration.ZERO);
         }

@@ -95,7 +95,7 @@ function unexplainedAbsences(
 ): WarningEvent[] {
   if (events.some(({ object, uid }) => uid === undefined && object.startsWith("Pod/"))) return [];
   const message =
-    "no event explains why it is not created; check quotas, admission policies and the controller manager";
+    "no event explains why it is not created; check whether the namespace is being deleted, or else quotas, admission policies and the controller manager";
   return [...missing].flatMap(([pod, since]) =>
     now - since > podStartMillis ? [{ object: `Pod/${pod}`, message }] : [],
   );
