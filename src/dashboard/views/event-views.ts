@@ -21,7 +21,7 @@ export function jetJobEventPattern(name: string): RegExp {
 
 export const involvedObject = ({ involvedObject }: KubeEvent) => `${involvedObject?.kind}/${involvedObject?.name}`;
 
-/** Events outlive their object by an hour. Those of its children can only be told apart by their time. */
+/** Events outlive their object by an hour. Those of its children differ from earlier ones only in their time. */
 export function isOfPredecessor(event: KubeEvent, { kind, metadata }: JetJob): boolean {
   const { uid = metadata.uid } = event.involvedObject?.kind === kind ? event.involvedObject : {};
   return uid !== metadata.uid || Date.parse(lastSeenTime(event)) < Date.parse(metadata.creationTimestamp ?? "");

@@ -7,7 +7,7 @@ import { createProxy, mapRemove, mapService } from "../protocol/messages/maps.ts
 import { putText, requestEntry } from "./staged-entries.ts";
 
 /**
- * Each stamp is a string under its JetJob's name, or under `job:` and its job's name. The other keys belong to stored-jars.ts.
+ * Each stamp is a string under its JetJob's name, and again under `job:` and its job's name. The other keys belong to stored-jars.ts.
  * Because of the prefix, no setting excludes the map from an archive.
  */
 export const jobStampsMap = "__jet.operator.jobs";

@@ -168,7 +168,8 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
     async readsInBulk() {
       const partitions = new Map(Array.from({ length: partitionCount }, (_, each) => [channelFor(each), each]));
       const answers = await Promise.all([...partitions.values()].map((each) => askForBatch(each, firstPointers, 1)));
-      return !answers.includes(null);
+      // An empty partition does not run the agent's code, so it proves nothing.
+      return answers.some(Boolean) && !answers.includes(null);
     },
     async expiringKeys(partition) {
       const request = findExpiringKeys(name, partition);

@@ -58,7 +58,8 @@ class SummingJob {
   }
 
   async resume(kafka?: object): Promise<void> {
-    if (kafka) knownValue(await deployer.writeStamp(rig.target, this.topic, JSON.stringify({ kafka }), signal));
+    if (kafka)
+      knownValue(await deployer.writeStamp(rig.target, `job:${this.topic}`, JSON.stringify({ kafka }), signal));
     knownValue(await engineJobs.resume(rig.target, this.id, signal));
     await expect.poll(async () => (await rig.find(this.id))?.status, polling).not.toBe("SUSPENDED");
   }

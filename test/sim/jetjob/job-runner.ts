@@ -79,7 +79,7 @@ export class JobRunner {
   }
 
   #applySeek(job: Job, { name }: Deployment, { maps }: Subcluster): void {
-    const seek = readJobStamp(maps.stamps[name])?.kafka?.moving;
+    const seek = readJobStamp(maps.stamps[`job:${name}`])?.kafka?.moving;
     if (seek?.jobId !== job.id || seek.snapshotId !== (job.snapshot?.id ?? -1)) return;
     job.lastSeek = seek.id;
     this.seekOrigins.set(seek.id, new Set(this.seekOrigins.get(seek.id)).add(`${job.id}/${seek.snapshotId}`));

@@ -26,6 +26,7 @@ public final class ExpiryBatch {
     private static final int HEAD_BYTES = 2 * Integer.BYTES;
     private static final int LIFETIME_BYTES = 2 * Long.BYTES;
     private static final long MAX_MILLIS = 1L << 48;
+    private static final long ENGINE_ROUNDING_MILLIS = 1_000;
 
     private final RecordStore<?> store;
     private final long now;
@@ -95,7 +96,6 @@ public final class ExpiryBatch {
                 .put(entry.getKey().toByteArray());
     }
 
-    /** An idle timeout may have set the expiration time. */
     private long remainingMillis(ExpiryMetadata expiry) throws ReflectiveOperationException {
         long ttl = zeroIfUnlimited(expiry.getTtl());
         if (ttl == 0) {
@@ -103,8 +103,17 @@ public final class ExpiryBatch {
         }
         long endsAt = zeroIfUnlimited(expiry.getMaxIdle()) == 0
                 ? expiry.getExpirationTime()
-                : (Long) lastUpdateTime.invoke(expiry) + ttl;
+                : endOfIdlingEntry(ttl, (Long) lastUpdateTime.invoke(expiry), expiry.getExpirationTime());
         return Math.max(1, Math.min(ttl, endsAt - now));
+    }
+
+    /**
+     * An idle timeout may have set the expiration time, so the last update counts. A merge after a split can erase that,
+     * and then the time to live starts again, because keeping an entry too long is better than losing it.
+     */
+    static long endOfIdlingEntry(long ttl, long updatedAt, long expiresAt) {
+        boolean isUpdateKnown = updatedAt + ttl + ENGINE_ROUNDING_MILLIS >= expiresAt;
+        return isUpdateKnown ? updatedAt + ttl : Long.MAX_VALUE;
     }
 
     private static long zeroIfUnlimited(long millis) {

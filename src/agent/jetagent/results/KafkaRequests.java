@@ -40,8 +40,7 @@ final class KafkaRequests {
         if (name == null || !Duty.KAFKA_SEEK.isEnabled()) {
             return NONE;
         }
-        String stamp = JobNotes.<String>named(context, "__jet.operator.jobs")
-                .use(map -> map.getOrDefault("job:" + name, map.get(name)));
+        String stamp = JobNotes.<String>named(context, "__jet.operator.jobs").use(map -> map.get("job:" + name));
         JsonValue requests = stamp == null ? null : Json.parse(stamp).asObject().get("kafka");
         if (requests == null) {
             return NONE;

@@ -1,3 +1,4 @@
+import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { MemberTarget } from "../../../engine/jobs/client.ts";
 import type { Answer } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
@@ -32,7 +33,7 @@ export async function publishStamp(context: EffectContext, executed: JobStep): P
   if (!answer.known) deps.logger?.warn("the stamp of a JetJob was not written", { name, reason: answer.reason });
 }
 
-/** The agent and the launcher know only a job's name, so a JetJob with `spec.jobName` has a second stamp under that. */
+/** The agent and the launcher know only a job's name, so there is a second stamp under that. */
 export async function writeStamp(
   { deps, observation: { jetJob }, signal }: EffectContext,
   target: MemberTarget,
@@ -40,5 +41,5 @@ export async function writeStamp(
 ): Promise<Answer<unknown>> {
   const write = (key: string) => deps.engine.deployer.writeStamp(target, key, stamp, signal);
   const answer = await write(jetJob.metadata.name);
-  return answer.known && jetJob.spec.jobName !== undefined ? write(`job:${jetJob.spec.jobName}`) : answer;
+  return answer.known ? write(`job:${jobNameOf(jetJob)}`) : answer;
 }

@@ -16,6 +16,7 @@ import {
 } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import { resources } from "../../../kube/resource-types.ts";
 import { getUncached } from "../../../runtime/ensure-child.ts";
+import { findNameHolder, isOlder } from "../../core/model/name-holder.ts";
 import type { ClusterFacts, EngineFacts, JobObservation } from "../../core/model/observation.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 import type { JobState } from "../per-job-state.ts";
@@ -129,16 +130,8 @@ function clusterFacts(
   statefulSet: V1StatefulSet | undefined,
 ): ClusterFacts {
   const { metadata, spec, status } = jetCluster;
-  const age = ({ metadata: { creationTimestamp, name } }: JetJob) => `${creationTimestamp} ${name}`;
   const others = jetJobsOfCluster(caches.jetJobs, metadata.namespace, metadata.name);
-  const rival =
-    jetJob.status?.jobId === undefined &&
-    others.find(
-      (other) =>
-        other.metadata.uid !== jetJob.metadata.uid &&
-        jobNameOf(other) === jobNameOf(jetJob) &&
-        (other.status?.jobId !== undefined || age(other) < age(jetJob)),
-    );
+  const rival = findNameHolder(jetJob, others);
   const doubts = (status?.jobs ?? []).flatMap(({ id, snapshot }) =>
     snapshot?.state === "Incomplete" || snapshot?.state === "Unchecked" ? [[id, snapshot.state] as const] : [],
   );
@@ -150,7 +143,7 @@ function clusterFacts(
     requestedStart: spec.suspend || spec.replicas === 0 ? undefined : { blockedBy: status?.blockedBy?.[0] },
     settleMillis: spec.splitBrain.settleSeconds * 1_000,
     hasOperatorImage: settings.archiveImage !== undefined,
-    olderJetJobs: others.filter((other) => age(other) < age(jetJob)).length,
+    olderJetJobs: others.filter((other) => isOlder(other, jetJob)).length,
     ...(rival && { nameHolder: rival.metadata.name }),
     doubtfulSnapshots: Object.fromEntries(doubts),
     backupFoundDamage: status?.lastBackupFailure?.reason === "SnapshotIncomplete",

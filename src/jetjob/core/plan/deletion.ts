@@ -19,8 +19,9 @@ import { cancelJob } from "./stop-job.ts";
 export function planDeletion(observation: JobObservation, ledger: JobLedger): JobStep {
   if (!observation.jetJob.metadata.finalizers?.includes(jobFinalizer)) return done;
   const policy = deletionPolicyInEffect(observation);
-  const needsNoCluster =
-    policy === "Orphan" || !hasUsedCluster(ledger) || clusterAcceptsJobs(observation) !== undefined;
+  // If another JetJob has taken the job over, it is no longer this one's to cancel.
+  const isLeft = policy === "Orphan" || observation.cluster?.nameHolder !== undefined;
+  const needsNoCluster = isLeft || !hasUsedCluster(ledger) || clusterAcceptsJobs(observation) !== undefined;
   const isForcedOut = needsNoCluster && observation.rejectedRequests.length > 0;
   const ownership = observation.ledger.kind === "ledger" && recordDeletionPolicy({ ...observation, ledger }, policy);
   if (ownership && !isForcedOut) return ownership;

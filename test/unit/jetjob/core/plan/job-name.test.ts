@@ -1,9 +1,11 @@
 import { expect, test } from "vitest";
+import type { JetJob } from "../../../../../src/api/jetjob/jet-job.ts";
 import { jobLabel } from "../../../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { formatJobStamp, readJobStamp } from "../../../../../src/jetjob/core/ledger/job-stamp.ts";
 import { readLedgerConfigMap } from "../../../../../src/jetjob/core/ledger/read-config-map.ts";
+import { findNameHolder } from "../../../../../src/jetjob/core/model/name-holder.ts";
 import { naming } from "../../../../naming.ts";
-import { blockerOf, created, edit, ledgerOf } from "../job-fixture.ts";
+import { blockerOf, created, discarded, edit, ledgerOf } from "../job-fixture.ts";
 import { settle } from "../run-planner.ts";
 
 const named = edit(created, { spec: { jobName: "Fraud Scores" } });
@@ -29,6 +31,24 @@ test("a second JetJob for the same job waits", () => {
     check: "NameInUse",
     observed: naming("first", "Fraud Scores"),
   });
+});
+
+test("a JetJob that returns to its retained ledger yields to the one that has adopted its job", () => {
+  const jetJob = (name: string, day: number, jobId?: string) =>
+    ({
+      ...named.jetJob,
+      metadata: { name, uid: name, creationTimestamp: `2030-01-0${day}` },
+      status: { jobId },
+    }) as JetJob;
+  const [waiting, adopter, returned] = [jetJob("waiting", 1), jetJob("adopter", 2, "1"), jetJob("returned", 3, "1")];
+  const all = [waiting, adopter, returned];
+  expect(all.map((each) => findNameHolder(each, all))).toEqual([adopter, undefined, adopter]);
+});
+
+test("its deletion leaves that job alone", () => {
+  const { engine, jetJob } = settle(running, { ...discarded, cluster: { nameHolder: "adopter" } });
+  expect(engine).toEqual(running.engine);
+  expect(jetJob.metadata.finalizers ?? []).toEqual([]);
 });
 
 test("continues from the snapshot that an engine upgrade or a migration has named after the job", () => {
