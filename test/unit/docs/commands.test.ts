@@ -104,7 +104,7 @@ describe("kubectl jet", () => {
   });
 
   test("has a row for each command and exit code", () => {
-    const names = tableRows("docs/guide/kubectl-jet.md", "Commands").map(
+    const names = tableRows("docs/reference/commands.md", "Commands").map(
       ([usage = ""]) => /[a-z-]+( [a-z]+)?/.exec(usage)?.[0],
     );
     expect(names).toEqual(expect.arrayContaining(commands.map(({ name }) => name)));
@@ -132,8 +132,8 @@ test("queries use only operator metrics that exist", () => {
   expect(inlineCode("docs/reference/metrics.md")).toEqual(expect.arrayContaining(used));
 });
 
-test("docs/guide/monitoring.md has a row for every alert, and no other", () => {
+test("docs/reference/alerts.md has a row for every alert, and no other", () => {
   const alerts = captures([read("charts/jet-operator/rules.yaml")], /- alert: (\w+)/g);
-  const rows = tableRows("docs/guide/monitoring.md", "Alerts").map(([alert = ""]) => alert.replaceAll("`", ""));
+  const rows = tableRows("docs/reference/alerts.md", "Alerts").map(([alert = ""]) => alert.replaceAll("`", ""));
   expect(rows.sort()).toEqual(alerts.sort());
 });

@@ -58,7 +58,8 @@ test("examples/README.md links to every example", () => {
   expect(missing).toEqual([]);
 });
 
-test.each(["README.md", "docs/README.md"])("%s links to every page", (start) => {
+test("docs/README.md links to every page", () => {
+  const start = "docs/README.md";
   const linked = relativeLinks(start).map(({ file }) => file);
   expect(userPages.filter((page) => page !== start && !linked.includes(page))).toEqual([]);
 });

@@ -26,7 +26,7 @@ class DutyTest {
 
     @Test
     void theManualListsEveryDutyWithItsEngines() throws IOException {
-        List<String> page = Files.readAllLines(Paths.get("docs/guide/architecture.md"));
+        List<String> page = Files.readAllLines(Paths.get("docs/reference/agent.md"));
         List<String> rest = page.subList(page.indexOf("| Name | Duty | Engines |") + 2, page.size());
         List<String> documented = rest.subList(0, rest.indexOf("")).stream()
                 .map(row -> row.replaceAll("^\\| `(\\w+)` \\|.*\\| (.+) \\|$", "$1: $2"))
