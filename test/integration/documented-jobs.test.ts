@@ -58,7 +58,7 @@ test("a job that fails on a record continues with its state once it rejects such
       libraries: [await kafkaConnector()],
     });
   };
-  const documented = lastBlock("connectors.md", "Records that cannot be parsed");
+  const documented = lastBlock("kafka.md", "Records that cannot be parsed");
   await rig.command("kafka create amounts 1");
   await rig.command("kafka write amounts 1 5");
   const strict = await rig.submit(await prepare(documented.replace("return null;", "throw e;")));
