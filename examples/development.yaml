@@ -6,6 +6,8 @@ metadata:
 spec:
   replicas: 1
   backupCount: 0
+  jobs:
+    allowJetJobs: true # Anyone who can write a JetJob in this namespace can run code in the members.
   losslessRestart:
     mode: Disabled
   resources:
