@@ -2,7 +2,7 @@ package jetagent.common;
 
 /**
  * Everything that the agent does, with the name of its switch and the oldest engine on which it runs. A duty without a
- * version runs on every engine, even an untested one. DutyTest compares this list with docs/guide/architecture.md.
+ * version runs on every engine, even an untested one. DutyTest compares this list with docs/reference/agent.md.
  */
 public enum Duty {
     PATCH_SNAPSHOTS("patchSnapshots", "4.5"),

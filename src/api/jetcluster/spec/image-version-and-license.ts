@@ -4,7 +4,7 @@ import { acceptedVersions, versionPattern } from "../../common/validation-limits
 
 export const engineVersion = text(16, versionPattern).meta({
   description:
-    "Hazelcast version: 4.5.x for standalone Jet, or 5.x from 5.2.0 for Hazelcast Platform. " +
+    "Hazelcast version: 4.5.x for standalone Jet, or 5.2.0 to 5.7.x for Hazelcast Platform. " +
     "If omitted, the cluster is created with the newest version that the operator supports and stays on it. " +
     "A patch version change triggers a rolling update. A minor version change, " +
     "including 4.5 to 5.x, restarts all members together: maps and job state are kept, " +
