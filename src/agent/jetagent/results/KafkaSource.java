@@ -82,7 +82,7 @@ final class KafkaSource {
     }
 
     private static Class<?> clientClass(Class<?> consumerApi, String name) throws ClassNotFoundException {
-        String qualified = consumerApi.getName().replaceFirst("clients\\.consumer\\.\\w+$", name);
+        String qualified = consumerApi.getName().replaceFirst("clients\\.consumer\\.\\w+$", "") + name;
         return Class.forName(qualified, false, consumerApi.getClassLoader());
     }
 

@@ -72,7 +72,8 @@ export async function submitSampleJob(
 ): Promise<void> {
   const from = fromState ? ["-s", job.name] : [];
   const words = ["-v", "-t", `${target.clusterName}@${target.address}`, ...from, jarPath, ...sampleJobArguments(job)];
-  await runEngineCli(host, target, { name: `submit-${job.name}`, words: ["submit", ...words] }, progress);
+  const name = `submit-${job.name.toLowerCase().replaceAll(/[^a-z0-9]/g, "-")}`;
+  await runEngineCli(host, target, { name, words: ["submit", ...words] }, progress);
 }
 
 /**
