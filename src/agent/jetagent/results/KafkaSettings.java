@@ -6,7 +6,6 @@ import com.hazelcast.jet.core.Processor;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Properties;
 
@@ -25,10 +24,11 @@ final class KafkaSettings {
     static List<Properties> settings(KafkaSource source, Processor.Context context)
             throws ReflectiveOperationException {
         Object createConsumer = field(source.processor, "kafkaConsumerFn", null);
-        if (createConsumer == null) {
-            return Collections.singletonList((Properties) field(source.processor, "properties"));
-        }
         List<Properties> settings = new ArrayList<>();
+        if (createConsumer == null) {
+            settings.add((Properties) field(source.processor, "properties"));
+            return settings;
+        }
         for (Field captured : createConsumer.getClass().getDeclaredFields()) {
             Object value = field(createConsumer, captured.getName());
             if (value instanceof Properties) {
