@@ -66,7 +66,10 @@ describe.each(enginesToTest())("a stop with writes that have missed the flush of
 
 test.each([
   { agent: false, switches: [] },
-  { agent: true, switches: ["-Djetoperator.findExpiring=false", "-Djetoperator.prepareStop=false"] },
+  {
+    agent: true,
+    switches: ["findExpiring", "fetchWithExpiry", "prepareStop"].map((duty) => `-Djetoperator.${duty}=false`),
+  },
 ])("a stop reports what it cannot know with %j", async ({ agent, switches }) => {
   await using member = new RestartedMember();
   const hazelcast = { map: { slow: storeIn(databases.next(), 3_600) } };

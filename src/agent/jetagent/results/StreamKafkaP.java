@@ -158,6 +158,7 @@ final class StreamKafkaP extends ProcessorPatch {
 
     /** The report must not hold up a restart, which may be due to a lost member. */
     @Override
+    @SuppressWarnings("FutureReturnValueIgnored")
     public void close() throws Exception {
         try {
             List<String> ranges = positions == null ? Collections.emptyList() : positions.describeReadSinceSnapshot();
