@@ -28,6 +28,11 @@ const createMissing: CommandBuilder = ({ namespace }, reported) => {
 const remedies: readonly (readonly [pattern: RegExp, remedy: string, command?: CommandBuilder])[] = [
   [/being terminated/, "wait: the namespace is being deleted"],
   [
+    /failed quota: \S+ must specify/,
+    "set the requests or limits that it names in spec.resources (for the archive Job: spec.losslessRestart.archive.resources), or give the namespace a LimitRange with defaults",
+    editSpec,
+  ],
+  [
     /exceeded quota|failed quota/,
     "raise the ResourceQuota that it names, free some of it, or set smaller spec.resources (for the archive Job: spec.losslessRestart.archive.resources)",
     editQuota,

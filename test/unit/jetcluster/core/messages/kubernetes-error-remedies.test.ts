@@ -8,6 +8,11 @@ const ownerReferenceForbidden =
 test.each([
   ["a PVC on which an owner reference is forbidden", ownerReferenceForbidden, "persistentVolumeClaims.allowDelete"],
   [
+    "a quota that no size satisfies",
+    'pods "orders-1" is forbidden: failed quota: team: must specify limits.cpu for: engine',
+    "set the requests or limits that it names",
+  ],
+  [
     "a right that is missing",
     'services "orders" is forbidden: User "x" cannot patch resource "services" in API group "" in the namespace "shop"',
     "Helm",
