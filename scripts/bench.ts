@@ -4,6 +4,7 @@ import { benchAutoscaling } from "./bench/autoscaling/autoscaling.ts";
 import { benchBackup } from "./bench/backup.ts";
 import { benchCompact } from "./bench/compact/compact.ts";
 import { benchDowntime } from "./bench/downtime/downtime.ts";
+import { benchFirstStart } from "./bench/first-start.ts";
 import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
 import { benchKafkaLag } from "./bench/kafka-lag.ts";
 import { benchMemberFaults } from "./bench/member-faults.ts";
@@ -23,6 +24,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- backup [--directory=…] [--rounds=…] [--megabytes=…] [--bytes-per-second=…]`
  * - `npm run bench -- compact [--rounds=…]`
  * - `npm run bench -- downtime [--rounds=…] [--operations=…] [--workloads=…] [--sides=…] [--json=FILE] [--logs=DIRECTORY]`
+ * - `npm run bench -- first-start [--against=COMMIT] [--rounds=…]`
  * - `npm run bench -- job-upgrade [--megabytes=…] [--rounds=…] [--members=…] [--json=FILE]`
  * - `npm run bench -- kafka-lag [--rounds=…]`
  * - `npm run bench -- member-faults [--faults=…] [--sides=…]`
@@ -41,6 +43,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   backup: benchBackup,
   compact: benchCompact,
   downtime: benchDowntime,
+  "first-start": benchFirstStart,
   "job-upgrade": benchJobUpgrade,
   "kafka-lag": benchKafkaLag,
   "member-faults": benchMemberFaults,
