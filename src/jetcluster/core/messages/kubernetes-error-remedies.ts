@@ -29,7 +29,8 @@ const remedies: readonly (readonly [pattern: RegExp, remedy: string, command?: C
   [/being terminated/, "wait: the namespace is being deleted"],
   [
     /failed quota: \S+ must specify/,
-    "set the requests or limits that it names in spec.resources (for the archive Job: spec.losslessRestart.archive.resources), or give the namespace a LimitRange with defaults",
+    "set the requests or limits that it names in spec.resources (for the archive Job: spec.losslessRestart.archive.resources), " +
+      "or give the namespace a LimitRange with defaults",
     editSpec,
   ],
   [
