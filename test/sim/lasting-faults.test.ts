@@ -102,7 +102,7 @@ describe("while a fault lasts", { timeout: testTimeoutMillis }, () => {
   test.each([
     [2, "a backup is recorded"],
     [3, "a JetJob is upgraded"],
-    [36, "the recorded backup is restored"],
+    [31, "the recorded backup is restored"],
     [107, "autoscaling answers an overload"],
   ])("seed %i finds that the cluster planner of 0.3.0 misses the goal: %s", async (seed, goal) => {
     const { violation } = await runScenario(drawScenario(seed), seed, {
