@@ -63,7 +63,9 @@ function planRollback(jetJob: JetJob, ledger: JobLedger | undefined, state: "cur
   }
   if (state === undefined) throw refusal(`nothing was changed; to return to revision ${number}, choose: ${choices}`);
   if (state === "previous" && !startFrom)
-    throw refusal("the copy from before the upgrade is gone; restore the state with kubectl jet backup restore --job");
+    throw refusal(
+      "the copy from before the upgrade is gone; the option --job of backup restore can bring its state back",
+    );
   if (state === "current" && jetJob.spec.upgrade.mode === "FromScratch")
     throw refusal("spec.upgrade.mode is FromScratch, which would discard the current state; set it to KeepState first");
   return { number, patch: { ...patch, ...(state === "previous" && { startFrom }) } };

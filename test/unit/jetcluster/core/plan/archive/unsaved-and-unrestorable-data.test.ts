@@ -168,7 +168,8 @@ describe("a stop that found unwritten entries of a write-behind store", () => {
   });
 
   test("is tried again without that wait after a new request", () => {
-    expect(ledgerAfter({ ...abortedAt(now - 61_000), metadata: { generation: 3 } })?.operation?.kind).toBe("Stop");
+    const metadata = { ...running.metadata, generation: 3 };
+    expect(ledgerAfter({ ...abortedAt(now - 61_000), metadata })?.operation?.kind).toBe("Stop");
   });
 
   test("drops them once the user has accepted that, and consumes the acceptance", () => {
