@@ -47,9 +47,14 @@ export function newestFirst<C extends Copy>(copies: readonly C[]): C[] {
   return copies.toSorted((a, b) => b.savedAt - a.savedAt || (a.kind === b.kind ? b.number - a.number : 0));
 }
 
-/** Dates a new copy after all others on its volume, so that a node with a wrong clock cannot change their order. */
-export function dateOfNewCopy(volume: readonly Copy[], now: number): number {
-  return Math.max(now, ...volume.filter(isComplete).map(({ savedAt }) => savedAt + 1));
+export const chosenMark = (uid: string, at: number): Mark => `chosen-by-${uid}-at-${at}`;
+
+/**
+ * Dates a new copy after all others on its volume, so that a node with a wrong clock cannot change their order.
+ * @param notedAt the time of the copy that the ledger names, which a new volume lacks
+ */
+export function dateOfNewCopy(volume: readonly Copy[], now: number, notedAt = 0): number {
+  return Math.max(now, notedAt + 1, ...volume.filter(isComplete).map(({ savedAt }) => savedAt + 1));
 }
 
 /**

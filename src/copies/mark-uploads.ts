@@ -3,7 +3,7 @@
  * prefix as the original, and must not change unnoticed what a recovery returns.
  */
 
-import { type Copy, isComplete, type Mark, newestFirst } from "./catalog.ts";
+import { type Copy, chosenMark, isComplete, type Mark, newestFirst } from "./catalog.ts";
 import { backupsToForget, choose, markAgainst } from "./choose.ts";
 
 /** Times are in milliseconds since the epoch. */
@@ -45,7 +45,7 @@ export function planCatchUp(
   const isForeign = standing === "stranger" && (source.kind === "archive" || source.marks.includes("interim"));
   const marks = [...(isForeign ? ["foreign" as const] : []), ...(source.kind === "backup" ? ["extra" as const] : [])];
   if (restoredAt === undefined) return { marks, cleared: [], added: [] };
-  const chosen: Marking = { copy: source, mark: `chosen-by-${uid}-at-${restoredAt}` };
+  const chosen: Marking = { copy: source, mark: chosenMark(uid, restoredAt) };
   if (standing !== "owner") return { marks, cleared: [], added: [chosen] };
   const isAgainst = (mark: Mark) => markAgainst({ marks: [mark] }) || mark.startsWith("disputed-by-");
   const cleared = copies.filter(({ nonce }) => nonce === source.nonce).flatMap((copy) => copy.marks.filter(isAgainst));

@@ -14,9 +14,6 @@ type Path = readonly EventName[];
 
 const has = (path: Path, words: RegExp) => path.some((name) => words.test(name));
 
-/** A new volume has no earlier copy after which a new one could be dated. */
-const isUndatable = (path: Path) => has(path, /clock/) && has(path, /lost volume/);
-
 /**
  * A drill leaves the same bucket as a recovery if it continues from production's last upload, if production falls silent for
  * long, or if production itself has made no backup since its recovery.
@@ -40,22 +37,22 @@ const rules: Record<string, (history: History, path: Path) => boolean> = {
   "with right clocks, a drill wins only if it looks like a recovery": (history, path) =>
     recoverFromBucket(history) !== "wrong" || has(path, /clock/) || looksLikeRecovery(history, path),
   "a recovery from one JetCluster's copies never asks": (history, path) =>
-    recoverFromBucket(history) === "right" || has(path, /drill|new JetCluster/) || isUndatable(path),
+    recoverFromBucket(history) === "right" ||
+    has(path, /drill|new JetCluster/) ||
+    (history.hasUnrecordedRestore === true && has(path, /clock/)),
   "neither does one after a backup of its successor": (history, path) =>
     recoverFromBucket(history) === "right" || has(path, /drill|clock/) || path.at(-1) !== "backup",
   "an upload that reports no problem is what a recovery returns": (history, path) =>
     !history.isBackedUp || has(path, /drill's/) || recoverFromBucket(history) === "right",
-  "a total loss ends with the wanted copy": (history, path) =>
-    !history.wanted || recoverWithLedger(history, history.production.ledger) === "right" || isUndatable(path),
+  "a total loss ends with the wanted copy": (history) =>
+    !history.wanted || recoverWithLedger(history, history.production.ledger) === "right",
   "so does one with a rebuilt ledger, which has forgotten the last operation": (history, path) =>
     !history.wanted ||
-    history.hasUnsentRestore ||
     has(path, /clock/) ||
     recoverWithLedger(history, { ...history.production.ledger, cutoff: 0 }) === "right",
-  "an old export ends with the wanted copy, or names it": (history, path) =>
+  "an old export ends with the wanted copy, or names it": (history) =>
     !history.wanted ||
-    history.hasUnsentRestore ||
-    isUndatable(path) ||
+    history.hasUnrecordedRestore ||
     history.production.exports.every((ledger) => recoverWithLedger(history, ledger) !== "wrong"),
 };
 

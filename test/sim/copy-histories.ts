@@ -3,7 +3,7 @@
  * histories can be tried. The operator's record is taken to be right when it is written; the other simulations check that.
  */
 
-import { belongsTo, type Copy, dateOfNewCopy, lineageOf, type Mark } from "../../src/copies/catalog.ts";
+import { belongsTo, type Copy, chosenMark, dateOfNewCopy, lineageOf, type Mark } from "../../src/copies/catalog.ts";
 import { choose } from "../../src/copies/choose.ts";
 import { planCatchUp, reviewUpload } from "../../src/copies/mark-uploads.ts";
 import { type Policy, prune } from "../../src/copies/prune.ts";
@@ -36,8 +36,8 @@ export interface History {
   /** The last of those whose upload has succeeded, and whether that upload reported no problem. */
   uploaded: string;
   isBackedUp: boolean;
-  /** Only the ledger knows of a restore until the next upload. */
-  hasUnsentRestore?: boolean;
+  /** The volume was lost before the bucket had learned of a restore, and no backup has superseded the copies that it discarded. */
+  hasUnrecordedRestore?: boolean;
 }
 
 const stepMillis = 1_000;
@@ -90,7 +90,7 @@ function write(
   } as const;
   const kept = without(cluster.volume, prune(cluster.volume, policy));
   const number = 1 + Math.max(0, ...kept.filter((each) => each.kind === kind).map((each) => each.number));
-  const savedAt = dateOfNewCopy(kept, now);
+  const savedAt = dateOfNewCopy(kept, now, ledger.noted?.savedAt);
   const copy: Copy = {
     ...{ place: "volume", kind, number, nonce: `${kind} at ${history.now}`, state: "complete", marks, bytes: 1 },
     ...{ writer: uid, clusterId: ledger.members, beganAt: kind === "backup" ? now : savedAt, savedAt },
@@ -123,8 +123,8 @@ function finishUpload(
   cluster.due = undefined;
   if (cluster !== history.production) return;
   history.uploaded = added;
-  history.hasUnsentRestore = false;
   history.isBackedUp = latest?.nonce === added && !rival;
+  if (history.isBackedUp) history.hasUnrecordedRestore = false;
 }
 
 function catchUp(history: History, cluster: Cluster): void {
@@ -180,7 +180,11 @@ function restore(
   write(history, cluster, "archive", { pinned: [copy.nonce], marks });
   replaceMembers(history, cluster, { noted: copy });
   cluster.due = { restoredAt: history.now };
-  if (cluster === history.production) history.hasUnsentRestore = true;
+  const mark = chosenMark(cluster.uid, history.now);
+  // The copies that the restore after a loss passes over are doubtful, so it leaves no mark on the volume.
+  cluster.volume = cluster.volume.map((each) =>
+    each.nonce === copy.nonce && !marks.includes("doubtful") ? { ...each, marks: [...each.marks, mark] } : each,
+  );
   return upload === "succeeds" ? catchUp(history, cluster) : undefined;
 }
 
@@ -230,6 +234,7 @@ const events = {
     return restore(h, h.production, find([...h.production.volume, ...h.bucket], h.wanted), "succeeds", ["doubtful"]);
   },
   "lost volume": (h) => {
+    h.hasUnrecordedRestore ||= h.production.due?.restoredAt !== undefined;
     Object.assign(h.production, { volume: [], lineage: [], due: undefined });
     if (h.wanted !== h.uploaded) h.wanted = undefined;
   },

@@ -32,12 +32,12 @@ export function summarizeGeneration({
 }: GenerationName & { readonly content: GenerationContent }): GenerationSummary {
   if (content.kind === "interrupted") return { number, nonce, state: "interrupted" };
   if (content.kind === "unreadable") return { number, nonce, state: "unreadable", problem: content.error.message };
-  const { manifest, verified, doubtful } = content;
+  const { manifest, verified, marks } = content;
   return {
     number,
     nonce,
     state: verified ? "verified" : "complete",
-    ...(doubtful && { doubtful }),
+    ...(marks.includes("doubtful") && { doubtful: true }),
     content: manifestTotals(manifest),
   };
 }

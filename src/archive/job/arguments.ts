@@ -4,6 +4,7 @@ import { randomBytes } from "node:crypto";
 import * as z from "zod";
 import { type MapStores, readMapStores } from "../../api/jetcluster/maps/detect-map-stores.ts";
 import { sourceAddressPattern } from "../../api/jetcluster/migration.ts";
+import type { Mark } from "../../copies/catalog.ts";
 import type { MemberAddress } from "../../engine/allowed-address-policy.ts";
 import type { JobId } from "../../engine/jobs/job-id.ts";
 import { type DeclaredNames, declaredNames } from "../../hazelcast/data-structure-config.ts";
@@ -59,6 +60,8 @@ export interface ArchivingTask extends Common {
   readonly keep: number;
   /** The nonce of the cluster's current archive, which is kept in addition to the `keep` newest generations. */
   readonly noted?: string;
+  /** The time of that archive, in milliseconds since the epoch. */
+  readonly notedAt?: number;
   /** The nonces of the generations that a user has asked to restore, which are never deleted. */
   readonly pinned?: readonly string[];
   /** The cluster has an unresolved loss, so the copy is marked. */
@@ -138,6 +141,8 @@ export interface RestoreTask extends Common {
   readonly begin?: "OnRequest";
   /** The UID of a JetCluster that starts from the archive of its last stop. A newer copy of it refuses the restore. */
   readonly newestOf?: string;
+  /** For a restore that goes back on purpose: the mark that it leaves on the copy. */
+  readonly mark?: Mark;
 }
 
 /** The arguments for copying a job's last snapshot within its cluster. No volume is involved. */
@@ -179,6 +184,7 @@ function parseDeclaredNames(given: string): DeclaredNames | undefined {
   }
 }
 
+const timeFlag = z.iso.datetime().transform(Date.parse);
 const listFlag = z.array(textFlag).default([]);
 export const optionalMembersFlag = z.array(addressFlag).default([]);
 
@@ -200,6 +206,7 @@ const commonFlags = {
 const archivingFlags = {
   ...commonFlags,
   ...protectedGenerationFlags,
+  "noted-at": timeFlag.exactOptional(),
   uid: textFlag,
   doubtful: booleanFlag,
   exclude: listFlag,
@@ -293,6 +300,9 @@ const jobCommands: CommandTable<Task> = {
         size: integerFlag(1, 99).exactOptional(),
         begin: z.literal("OnRequest").exactOptional(),
         "newest-of": z.string().min(1).exactOptional(),
+        mark: matchingFlag(/^chosen-by-[-\w]+-at-\d+$/, "must be chosen-by-UID-at-TIME")
+          .transform((given) => given as Mark)
+          .exactOptional(),
       },
       toTask: (values) => ({ kind: "restore", ...withOwnerAndMembers(values) }),
     }),

@@ -2,19 +2,23 @@
 
 import { statfs } from "node:fs/promises";
 import { requiredFreeBytes } from "../../api/jetcluster/required-archive-free-space.ts";
-import { type Copy, isComplete } from "../../copies/catalog.ts";
+import { type Copy, isComplete, type Mark } from "../../copies/catalog.ts";
 import { expendable, type Policy, prune } from "../../copies/prune.ts";
 import { ArchiveError, enlargeVolumeRemedy, ioError } from "../format/errors.ts";
 import { removeGeneration } from "../volume/generation-directories.ts";
 import { listVolume, updateLineage, type VolumeCopy } from "../volume/volume-catalog.ts";
 import { claimVolume, openBackups, requireWritable } from "../volume/volume-ownership.ts";
-import type { BackupTask, SaveTask } from "./arguments.ts";
+import type { ArchivingTask, BackupTask, SaveTask } from "./arguments.ts";
 
 export interface VolumePolicy extends Policy {
   /** The mount path of the volume. */
   readonly volume: string;
   /** The directory for the new copy. */
   readonly folder: string;
+}
+
+export function marksOf(task: ArchivingTask): Mark[] {
+  return (["default", "doubtful", "interim"] as const).filter((mark) => task[mark]);
 }
 
 /**
@@ -25,7 +29,7 @@ export async function openVolume(task: SaveTask | BackupTask): Promise<VolumePol
   const { directory: volume, owner, keep, noted, pinned } = task;
   const folder = task.kind === "backup" ? await openBackups(volume, owner) : volume;
   await claimVolume(folder, owner);
-  const marks = (["default", "doubtful", "interim"] as const).filter((mark) => task[mark]);
+  const marks = marksOf(task);
   const writers = await updateLineage(task);
   const common = { volume, folder, place: "volume", writers, keep, noted, pinned, now: Date.now() } as const;
   if (task.kind === "backup") return { ...common, kind: "backup", marks, days: task.keepDays };

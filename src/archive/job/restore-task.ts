@@ -5,6 +5,7 @@ import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import type { Manifest } from "../format/manifest.ts";
 import { describeCopy } from "../object-storage/describe-copies.ts";
 import { type Restored, restoreCluster } from "../restore/restore.ts";
+import { markGeneration } from "../volume/generation-directories.ts";
 import { openGeneration, openManifest } from "../volume/verified-generations.ts";
 import { listVolume } from "../volume/volume-catalog.ts";
 import { countLanes } from "../worker/count-lanes.ts";
@@ -61,6 +62,8 @@ export async function runRestoreTask(
   };
   const request = { cluster: access, size: task.size, ...options, ...lowered, ...(jobs && { jobs }) };
   const restored = await restoreCluster(request, generation);
+  // Only an outdated ledger needs the mark, so a full volume must not fail the restore.
+  if (task.mark) await markGeneration(generation, task.mark).catch(() => {});
   const { manifest } = generation;
   const skipped = restored.skipped && { dropped: shortList(restored.skipped) };
   // The list of jobs may need all the room in the result.

@@ -10,7 +10,7 @@ import { type CopyRequest, copyCluster } from "../save/copy-quiesced-cluster.ts"
 import { drainQueues, flushSlowMaps, requireAllWritten, type Unwritten } from "../save/drain-write-behind-queues.ts";
 import { interceptorsKind } from "../save/list-unfinished-work.ts";
 import type { RecordedJob } from "../save/read-jobs-and-verify-copies.ts";
-import { type Generation, markDefault, markDoubtful, markInterim } from "../volume/generation-directories.ts";
+import { type Generation, markGeneration } from "../volume/generation-directories.ts";
 import { writeVerifiedGeneration } from "../volume/verified-generations.ts";
 import { listVolume } from "../volume/volume-catalog.ts";
 import { countLanes } from "../worker/count-lanes.ts";
@@ -22,6 +22,7 @@ import type { JobHealthServer } from "./health-server.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
 import {
   freeingRoomOnFailure,
+  marksOf,
   openVolume,
   prepareVolume,
   pruneVolume,
@@ -95,12 +96,10 @@ export async function copyAndVerify(
     {
       ...{ nonce, signal, lanes },
       async copy(generation) {
-        if (task.doubtful) await markDoubtful(generation);
-        if (task.interim) await markInterim(generation);
-        if (task.default) await markDefault(generation);
+        for (const mark of marksOf(task)) await markGeneration(generation, mark);
         const manifest = withJobsOnHoldRunning(await copy(request, generation), task);
         meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
-        const savedAt = dateOfNewCopy(await listVolume(policy.volume), Date.parse(manifest.createdAt));
+        const savedAt = dateOfNewCopy(await listVolume(policy.volume), Date.parse(manifest.createdAt), task.notedAt);
         return { ...manifest, createdAt: new Date(savedAt).toISOString() };
       },
       onBlock: (counts) => meter?.add(counts),

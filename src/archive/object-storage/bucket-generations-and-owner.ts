@@ -183,7 +183,7 @@ async function readStoredContent(
     return { kind: "unreadable", error };
   }
   const missing = findMissingObject(storage, read.manifest, objects);
-  if (missing === undefined) return { kind: "complete", verified: true, ...read };
+  if (missing === undefined) return { kind: "complete", verified: true, marks: [], ...read };
   const problem = "missing, or its size does not match the manifest";
   return { kind: "unreadable", error: new ArchiveError(storage.bucket.objectUrl(missing), problem) };
 }

@@ -1,8 +1,9 @@
 /** Lists, creates, finds and removes the directories of an archive volume, each of which holds one generation. */
 
 import { randomBytes } from "node:crypto";
-import { mkdir, readFile, rm, stat } from "node:fs/promises";
-import { join } from "node:path";
+import { mkdir, readdir, readFile, rm, stat } from "node:fs/promises";
+import { basename, dirname, join } from "node:path";
+import type { Mark } from "../../copies/catalog.ts";
 import { ArchiveError, ioError, WrongFileError } from "../format/errors.ts";
 import { FileDigests } from "../format/file-digests.ts";
 import { decodeManifest, encodeManifest, type Manifest, manifestDigest } from "../format/manifest.ts";
@@ -33,14 +34,8 @@ export type GenerationContent =
   | { readonly kind: "interrupted" }
   /** The manifest is invalid or belongs to another generation. */
   | { readonly kind: "unreadable"; readonly error: ArchiveError }
-  /** `verified` means that every file was read back after it was written. See also `markDoubtful`. */
-  | ({
-      readonly kind: "complete";
-      readonly verified: boolean;
-      readonly doubtful?: true;
-      readonly interim?: true;
-      readonly default?: true;
-    } & ReadManifest);
+  /** `verified` means that every file was read back after it was written. */
+  | ({ readonly kind: "complete"; readonly verified: boolean; readonly marks: readonly Mark[] } & ReadManifest);
 
 export interface ReadManifest {
   readonly manifest: Manifest;
@@ -125,35 +120,23 @@ export async function markVerified({ directory }: Generation, digest: string): P
   await writeDurably(join(directory, verifiedMarkerName), `${digest}\n`);
 }
 
-/** The marker lies beside the directory, because earlier releases refuse a generation with an unknown file or manifest field. */
-const doubtfulMarker = (directory: string) => `${directory}.doubtful`;
-
 /**
- * Records that the cluster had an unresolved loss when it was copied.
+ * A mark is an empty file beside the directory, because the content of a generation never changes.
  * @throws ArchiveIoError
  */
-export async function markDoubtful({ directory }: Generation): Promise<void> {
-  await writeDurably(doubtfulMarker(directory), "");
+export async function markGeneration({ directory }: Generation, mark: Mark): Promise<void> {
+  await writeDurably(`${directory}.${mark}`, "");
 }
 
-const interimMarker = (directory: string) => `${directory}.interim`;
-
-/**
- * Records that the backup does not count toward `keep`.
- * @throws ArchiveIoError
- */
-export async function markInterim({ directory }: Generation): Promise<void> {
-  await writeDurably(interimMarker(directory), "");
-}
-
-const defaultMarker = (directory: string) => `${directory}.default`;
-
-/**
- * Records that the default schedule has made the backup.
- * @throws ArchiveIoError
- */
-export async function markDefault({ directory }: Generation): Promise<void> {
-  await writeDurably(defaultMarker(directory), "");
+/** @throws ArchiveIoError */
+async function readMarks(directory: string): Promise<Mark[]> {
+  const start = `${basename(directory)}.`;
+  try {
+    const names = await readdir(dirname(directory));
+    return names.filter((name) => name.startsWith(start)).map((name) => name.slice(start.length) as Mark);
+  } catch (error) {
+    throw ioError(dirname(directory), "cannot be read", error);
+  }
 }
 
 /**
@@ -180,7 +163,7 @@ export async function removeGeneration({ directory }: Generation): Promise<void>
     await rm(join(directory, manifestName), { force: true });
     await syncDirectory(directory);
     await rm(directory, { recursive: true, force: true });
-    for (const marker of [doubtfulMarker, interimMarker, defaultMarker]) await rm(marker(directory), { force: true });
+    for (const mark of await readMarks(directory)) await rm(`${directory}.${mark}`, { force: true });
   } catch (error) {
     throw ioError(directory, "cannot be written", error);
   }
@@ -222,15 +205,7 @@ async function readGenerationContent(generation: Generation): Promise<Generation
   try {
     const read = await readManifest(generation);
     const verified = (await readMarker(join(generation.directory, verifiedMarkerName))) === read.digest;
-    const doubtful = (await readMarker(doubtfulMarker(generation.directory))) !== undefined;
-    const interim = (await readMarker(interimMarker(generation.directory))) !== undefined;
-    const isDefault = (await readMarker(defaultMarker(generation.directory))) !== undefined;
-    const marks = {
-      ...(doubtful && { doubtful }),
-      ...(interim && { interim }),
-      ...(isDefault && { default: isDefault }),
-    };
-    return { kind: "complete", ...read, verified, ...marks };
+    return { kind: "complete", ...read, verified, marks: await readMarks(generation.directory) };
   } catch (error) {
     if ((error as { code?: unknown }).code === "ENOENT") return { kind: "interrupted" };
     if (error instanceof ArchiveError) return { kind: "unreadable", error };

@@ -36,7 +36,7 @@ export function factsOf(
     beganAt: Date.parse(live?.since ?? createdAt),
     savedAt: Date.parse(createdAt),
     bytes: totalStoredBytes(content.manifest),
-    marks: (["default", "doubtful", "interim"] as const).filter((mark) => content[mark]),
+    marks: content.marks,
   };
 }
 

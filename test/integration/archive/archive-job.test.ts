@@ -58,8 +58,9 @@ test("restores exactly the specified archive into an empty cluster", async () =>
   expect(await other.ended).toBe(1);
   expect(readTerminationMessage()).toContain("manifest.json");
   expect(await readMapSize(memberAddresses(cluster), "orders")).toBe(0);
-  const { ended } = await startTask("restore", ["--generation=1", `--digest=${digest}`]);
+  const { ended } = await startTask("restore", ["--generation=1", `--digest=${digest}`, "--mark=chosen-by-u-at-1"]);
   expect(await ended).toBe(0);
+  expect(await listGenerations(volume)).toMatchObject([{ content: { marks: ["chosen-by-u-at-1"] } }]);
   expect(await readMapSize(memberAddresses(cluster), "orders")).toBe(entries);
 }, 300_000);
 

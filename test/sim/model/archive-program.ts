@@ -380,10 +380,13 @@ export class ArchiveProgram {
     if (subcluster.state !== "ACTIVE") throw new ProgramAborted(`the cluster is ${subcluster.state}, not ACTIVE`);
     if (subcluster.clusterId === generation.manifest?.clusterId)
       throw new ProgramAborted("the cluster that was archived");
-    if (task.jobs) return await this.#loadAsSnapshots(generation);
-    if (!haveSameMinorVersion(generation.manifest?.version, this.#parts.version()))
+    if (!task.jobs && !haveSameMinorVersion(generation.manifest?.version, this.#parts.version()))
       throw new ProgramAborted("EngineVersion: another line");
-    return await this.#loadWithJobs(task, generation, subcluster);
+    const result = await (task.jobs
+      ? this.#loadAsSnapshots(generation)
+      : this.#loadWithJobs(task, generation, subcluster));
+    if (task.mark) generation.restoreMarks = [...(generation.restoreMarks ?? []), task.mark];
+    return result;
   }
 
   #requireNewestCopy({ newestOf: uid, nonce }: RestoreTask): void {

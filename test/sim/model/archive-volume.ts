@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { Copy } from "../../../src/copies/catalog.ts";
+import type { Copy, Mark } from "../../../src/copies/catalog.ts";
 import type { Entries } from "./maps.ts";
 
 /** The directory that one save creates. */
@@ -18,6 +18,8 @@ export interface StoredGeneration {
   damaged: boolean;
   /** True if the disk lost data after the files were verified. */
   decayed: boolean;
+  /** What the restores have left beside it on the volume. */
+  restoreMarks?: readonly Mark[];
 }
 
 /** Metadata of a backup that was taken while the cluster kept running. */
@@ -59,7 +61,10 @@ export function toCopy(stored: StoredGeneration, place: Copy["place"], kind: Cop
     writer: manifest && writer,
     beganAt: Date.parse(live?.since ?? createdAt ?? "") || 0,
     savedAt: Date.parse(createdAt ?? live?.savedAt ?? "") || 0,
-    marks: (["default", "doubtful", "interim"] as const).filter((mark) => manifest?.[mark]),
+    marks: [
+      ...(["default", "doubtful", "interim"] as const).filter((mark) => manifest?.[mark]),
+      ...((place === "volume" && stored.restoreMarks) || []),
+    ],
   };
 }
 

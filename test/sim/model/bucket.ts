@@ -94,7 +94,7 @@ export class Bucket {
     if (incomplete.length > 0) this.incompleteMaps.set(copy.nonce, incomplete);
     if (this.locationOf(copy)) return;
     const folder = copy.manifest?.live ? "backups" : "stops";
-    this[folder] = [{ ...copy }, ...this[folder]].sort(newestFirst);
+    this[folder] = [{ ...copy, restoreMarks: [] }, ...this[folder]].sort(newestFirst);
     this.#mark(copy, ...marks);
   }
 

@@ -57,7 +57,7 @@ const buckets = histories("abandoned", "foreign", "extra").map((history) =>
       interrupted: { kind: "interrupted" },
       damaged: { kind: "unreadable", error: new ArchiveError("manifest.json", "damaged") },
     };
-    const content = contents[state] ?? { kind: "complete", verified: true, digest: "", manifest };
+    const content = contents[state] ?? { kind: "complete", verified: true, marks: [], digest: "", manifest };
     const isStop = copy.kind === "archive";
     const facts = factsOf(content, copy.createdAt.getTime());
     return {

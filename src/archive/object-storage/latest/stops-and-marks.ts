@@ -67,7 +67,7 @@ export function incompleteMark(maps: readonly IncompleteMap[] = []): MarkTexts {
 }
 
 export function defaultMark({ content }: FoundGeneration): MarkTexts {
-  return content.kind === "complete" && content.default ? { default: "" } : {};
+  return content.kind === "complete" && content.marks.includes("default") ? { default: "" } : {};
 }
 
 /** @throws StorageError */

@@ -75,6 +75,8 @@ export interface BackupSource {
    * of `keep`.
    */
   readonly retainedNonce: string | undefined;
+  /** The time of that copy, after which a new one is dated. */
+  readonly retainedAt?: string | undefined;
   /** The nonces of the copies that the restores of single maps or jobs need. They are retained too. */
   readonly pinnedNonces?: readonly string[];
   /** A loss is unresolved, so new backups are marked and displace no unmarked one. */

@@ -63,6 +63,8 @@ export const archiveSchema = z.object({
   digest: z.string().min(1),
   /** ISO 8601. For a backup of a running cluster, this is when the copy began. */
   at: z.string(),
+  /** The date in its manifest, which orders the copies. */
+  savedAt: z.string().optional(),
   /** The engine version. Job records are specific to its minor version. */
   version: z.string().min(1),
   /** The serialization settings that members need to read the archive. Absent if unknown. */

@@ -47,7 +47,10 @@ async function backUp(kinds: string, more: Partial<BackupTask> = {}): Promise<vo
 
 async function remaining(): Promise<string> {
   return (await listGenerations(backups))
-    .map(({ content, number }) => `${content.kind === "complete" && content.default ? "d" : "r"}${number}`)
+    .map(
+      ({ content, number }) =>
+        `${content.kind === "complete" && content.marks.includes("default") ? "d" : "r"}${number}`,
+    )
     .reverse()
     .join(" ");
 }

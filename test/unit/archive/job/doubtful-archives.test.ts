@@ -4,7 +4,7 @@ import {
   completeGeneration,
   createGeneration,
   listGenerations,
-  markDoubtful,
+  markGeneration,
   markVerified,
 } from "../../../../src/archive/volume/generation-directories.ts";
 import { openBackups } from "../../../../src/archive/volume/volume-ownership.ts";
@@ -27,7 +27,7 @@ async function makeCopies(directory: string, kinds: string): Promise<void> {
   for (const kind of kinds) {
     const generation = await createGeneration(directory);
     const manifest = await writeMaps(generation);
-    if (kind === "d") await markDoubtful(generation);
+    if (kind === "d") await markGeneration(generation, "doubtful");
     await markVerified(
       generation,
       await completeGeneration(generation, kind === "G" ? largerThanAnyDisk(manifest) : manifest),

@@ -19,7 +19,11 @@ const context = {
 } as unknown as TaskContext;
 let made = 0;
 
-function backUp(directory: string, limits: { keep: number; keepDays?: number }, createdAt = new Date().toISOString()) {
+function backUp(
+  directory: string,
+  limits: { keep: number; keepDays?: number; notedAt?: number },
+  createdAt = new Date().toISOString(),
+) {
   const task = {
     ...commonTaskOptions,
     kind: "backup",
@@ -70,6 +74,13 @@ test("a copy is dated after the others on its volume, although its node's clock 
   const volume = await freshVolume(parent);
   await backUp(volume, { keep: 2 }, "2026-01-01T00:00:00.000Z");
   expect(await backUp(volume, { keep: 2 }, "2020-01-01T00:00:00.000Z")).toMatchObject({
+    savedAt: "2026-01-01T00:00:00.001Z",
+  });
+});
+
+test("a copy on a new volume is dated after the recorded one", async () => {
+  const limits = { keep: 2, notedAt: Date.parse("2026-01-01T00:00:00.000Z") };
+  expect(await backUp(await freshVolume(parent), limits, "2020-01-01T00:00:00.000Z")).toMatchObject({
     savedAt: "2026-01-01T00:00:00.001Z",
   });
 });

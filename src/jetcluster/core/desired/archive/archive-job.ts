@@ -9,6 +9,7 @@ import {
 import type { MapStores } from "../../../../api/jetcluster/maps/detect-map-stores.ts";
 import type { SourceCluster } from "../../../../api/jetcluster/migration.ts";
 import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
+import { chosenMark } from "../../../../copies/catalog.ts";
 import type { DeclaredNames } from "../../../../hazelcast/data-structure-config.ts";
 import type { UploadDue } from "../../ledger/upload-record.ts";
 import type { ArchiveJobKind } from "../../model/archive/archive-pvc-and-job-types.ts";
@@ -52,6 +53,8 @@ export interface ArchiveTask {
    * of `spec.losslessRestart.archive.keep`.
    */
   readonly retainedNonce?: string;
+  /** The time of that archive, after which the new one is dated. */
+  readonly retainedAt?: string;
   /** For a save: the nonce of an older copy that an unresolved loss needs. It is retained too. */
   readonly lastGoodNonce?: string;
   /** For a save: the archive is marked, because a loss is unresolved. */
@@ -84,6 +87,8 @@ export interface ArchiveTask {
   readonly isStandby?: true;
   /** For a restore: the archive is that of the last stop, so the volume must have no newer copy. */
   readonly isLastStop?: true;
+  /** For a restore: when the user chose to go back to the archive. The volume records that. */
+  readonly chosenAt?: string;
   /** For a restore: skip the data structures that the members reject. */
   readonly skipsUnrestorable?: true;
   /** For a restore: refuse every map with a MapStore, even an included one. */
@@ -263,6 +268,7 @@ function taskArguments(context: DesiredContext, task: ArchiveTask): string[] {
       ...skipArguments,
       ...(task.isStandby ? ["--begin=OnRequest"] : []),
       ...(task.isLastStop ? [`--newest-of=${context.cluster.metadata.uid}`] : []),
+      ...(task.chosenAt ? [`--mark=${chosenMark(context.cluster.metadata.uid, Date.parse(task.chosenAt))}`] : []),
       ...(task.asSnapshots ? ["--jobs=AsSnapshots"] : []),
     ];
   }
@@ -276,6 +282,7 @@ function saveArguments(context: DesiredContext, task: ArchiveTask): string[] {
     `--size=${task.size}`,
     `--keep=${archive.keep}`,
     ...(task.retainedNonce === undefined ? [] : [`--noted=${task.retainedNonce}`]),
+    ...(task.retainedAt === undefined ? [] : [`--noted-at=${task.retainedAt}`]),
     ...(task.lastGoodNonce === undefined ? [] : [`--last-good=${task.lastGoodNonce}`]),
     ...(task.doubtful ? ["--doubtful"] : []),
     ...pinArguments(context),

@@ -148,6 +148,7 @@ function backupArguments(context: DesiredContext, source: BackupSource): string[
     // Resolve the members when the backup runs, because they may have been replaced since the CronJob was written.
     `--members-of=${discoveryDnsName(context)}:${port.member}`,
     ...retentionArguments(context, source),
+    ...(source.retainedAt === undefined ? [] : [`--noted-at=${source.retainedAt}`]),
     ...(usesDefaultSchedule(context.cluster) ? [defaultBackupFlag, giveWayArgument(context)] : []),
     ...(source.doubtful ? ["--doubtful"] : []),
     ...(clusterId === undefined ? [] : [`--cluster-id=${clusterId}`]),

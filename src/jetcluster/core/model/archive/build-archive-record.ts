@@ -75,6 +75,7 @@ export function toArchiveRecord(
     entries,
     bytes,
     ...(savedWith.running && { savedWith: savedWith.running }),
+    ...(saved.savedAt !== undefined && { savedAt: saved.savedAt }),
     ...(storedBytes !== undefined && { storedBytes }),
     ...(olderStoredBytes && { olderStoredBytes }),
     ...(millis !== undefined && { millis }),

@@ -158,10 +158,13 @@ export function startSaveJob(context: LedgerContext, operation: StopOperation): 
 }
 
 /** The save Job must not delete the copies that the ledger names, because the user can still return to them. */
-function retention(context: LedgerContext): Pick<ArchiveTask, "retainedNonce" | "lastGoodNonce" | "doubtful"> {
+function retention(
+  context: LedgerContext,
+): Pick<ArchiveTask, "retainedNonce" | "retainedAt" | "lastGoodNonce" | "doubtful"> {
   const { archive, loss } = context.ledger;
   return {
     ...(archive && { retainedNonce: archive.nonce }),
+    ...(archive?.savedAt && { retainedAt: archive.savedAt }),
     ...(loss?.lastGood && { lastGoodNonce: loss.lastGood.nonce }),
     ...(doubtAboutCopy(context) && { doubtful: true }),
   };

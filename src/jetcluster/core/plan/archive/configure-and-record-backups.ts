@@ -62,6 +62,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     ...(partial && { mayBeIncomplete: true }),
     ...((partial || isLossRecorded(ledger)) && { doubtful: true }),
     retainedNonce: lastGoodCopy(ledger)?.nonce,
+    retainedAt: lastGoodCopy(ledger)?.savedAt,
     ...(pinnedNonces.length > 0 && { pinnedNonces }),
   };
 }

@@ -79,7 +79,7 @@ const resubmitAcceptance = (context: ClusterContext) =>
 
 function restoreTask(
   context: LedgerContext,
-  { generation, nonce, digest }: Archive,
+  { generation, nonce, digest, chosenAt }: Archive,
   operation: StartOperation,
 ): ArchiveAttempt {
   const { to, mostQuorum, asSnapshots, skipsUnrestorable } = operation;
@@ -91,6 +91,7 @@ function restoreTask(
     digest,
     ...(mostQuorum !== undefined && { mostQuorum }),
     ...(startsFromLastStop(context.ledger) && { isLastStop: true }),
+    ...(chosenAt && { chosenAt }),
     ...(asSnapshots && { asSnapshots }),
     ...(skipsUnrestorable && { skipsUnrestorable }),
     ...(protectsStores(context, operation) && { protectsStores: true }),

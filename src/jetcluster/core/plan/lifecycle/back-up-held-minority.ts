@@ -42,6 +42,7 @@ export function startInterimBackup(context: LedgerContext): Step | undefined {
     clusterId: ledger.clusterId,
     deadlineSeconds: Math.ceil(millisUntilHandover(context) / 1_000),
     ...(ledger.archive && { retainedNonce: ledger.archive.nonce }),
+    ...(ledger.archive?.savedAt && { retainedAt: ledger.archive.savedAt }),
     ...(ledger.jobsOnHold && { held: ledger.jobsOnHold }),
     ...(config?.running && { declared: config.running.declared }),
   } as const;

@@ -5,8 +5,7 @@ import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import {
   type Generation,
   listGenerations,
-  markDefault,
-  markInterim,
+  markGeneration,
 } from "../../../../../src/archive/volume/generation-directories.ts";
 import { updateLineage } from "../../../../../src/archive/volume/volume-catalog.ts";
 import { claimDirectory } from "../../../../../src/archive/volume/volume-ownership.ts";
@@ -115,7 +114,7 @@ describe("the archive of a stop", () => {
 
 test("default backups displace no requested one in the bucket", async () => {
   const backUpByDefault = async () => {
-    await markDefault(await orders.backUpLocally());
+    await markGeneration(await orders.backUpLocally(), "default");
     await run("upload", `--directory=${orders.backups}`, "--keep=2");
   };
   await orders.backUp("--keep=2");
@@ -216,7 +215,7 @@ describe("another JetCluster with the same prefix", () => {
     const { nonce } = await orders.backUp();
     const empty = await newCluster();
     const interim = await empty.backUpLocally();
-    await markInterim(interim);
+    await markGeneration(interim, "interim");
     expect((await empty.catchUp(interim)).result.otherWriter).toEqual(naming("original"));
     expect(await question()).toEqual(asksAbout(nonce, interim.nonce));
   });

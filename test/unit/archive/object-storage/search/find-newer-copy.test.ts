@@ -1,8 +1,9 @@
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { markDoubtful, removeGeneration } from "../../../../../src/archive/volume/generation-directories.ts";
+import { markGeneration, removeGeneration } from "../../../../../src/archive/volume/generation-directories.ts";
 import { openGeneration } from "../../../../../src/archive/volume/verified-generations.ts";
 import { claimDirectory } from "../../../../../src/archive/volume/volume-ownership.ts";
+import { chosenMark } from "../../../../../src/copies/catalog.ts";
 import { naming } from "../../../../naming.ts";
 import { sampleManifest } from "../../format/manifest-fixture.ts";
 import { temporaryDirectory } from "../../format/map-file-fixture.ts";
@@ -31,7 +32,7 @@ async function threeBackups({ cluster: other, state }: Newest = {}) {
     return saveRandom(directory, 0, { cluster, formatVersion: 3, live: { since: hour(number) } });
   };
   const backups = [await save(1), await save(2), await save(3, other)] as const;
-  if (state === "doubtful") await markDoubtful(backups[2]);
+  if (state === "doubtful") await markGeneration(backups[2], "doubtful");
   for (const backup of backups.slice(0, state === "local" || state === "doubtful" ? 2 : 3)) {
     await runCommand(store.endpoint, "upload", `--directory=${directory}`, `--name=${backup.number}`);
     await removeGeneration(backup);
@@ -50,6 +51,7 @@ async function threeBackups({ cluster: other, state }: Newest = {}) {
   return {
     store,
     volume,
+    backups,
     search: (...more: string[]) => runCommand(store.endpoint, "search-newer", ...flags, ...more),
   };
 }
@@ -74,6 +76,16 @@ test("only names the copies that were discarded, or that follow a recorded loss"
   const { search } = await threeBackups();
   for (const flags of [[`--after=${hour(4)}`], []])
     expect((await search(...flags)).result).toEqual({ noBackup: true, skipped: naming("backup-3-", "backup-2-") });
+});
+
+test("follows a restore that only the volume has recorded", async () => {
+  const { backups, search } = await threeBackups({ state: "local" });
+  const chosen = await saveRandom(dirname(backups[2].directory), 0, {
+    ...{ formatVersion: 3, live: { since: hour(0) }, createdAt: hour(0) },
+    cluster: { ...sampleManifest().cluster, uid: "old" },
+  });
+  await markGeneration(chosen, chosenMark("old", Date.parse(hour(4))));
+  expect((await search(`--after=${hour(1)}`)).result.nonce).toBe(chosen.nonce);
 });
 
 test("does not take a failing bucket for one without newer copies", async () => {
