@@ -24,7 +24,7 @@ export interface Imitation {
 }
 
 const { cpus, quota, volumeBytesPerSecond, report } = JSON.parse(process.env["JET_BENCH_POD"] ?? "") as Imitation;
-const periodMicros = 20_000;
+const quotaMicros = 2_000;
 
 if (cpus !== undefined) {
   os.availableParallelism = () => cpus;
@@ -36,8 +36,8 @@ function limitThisThread(): void {
   const thread = basename(readlinkSync("/proc/thread-self"));
   const group = join(quota.group, thread);
   mkdirSync(group, { recursive: true });
-  writeFileSync(join(group, "cpu.cfs_period_us"), String(periodMicros));
-  writeFileSync(join(group, "cpu.cfs_quota_us"), String((periodMicros * quota.percent) / 100));
+  writeFileSync(join(group, "cpu.cfs_period_us"), String(Math.round((100 * quotaMicros) / quota.percent)));
+  writeFileSync(join(group, "cpu.cfs_quota_us"), String(quotaMicros));
   writeFileSync(join(group, "tasks"), thread);
 }
 

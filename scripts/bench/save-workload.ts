@@ -80,7 +80,8 @@ export function readContent(hosts: readonly string[], { expires, filledAt }: Fil
     for (let partition = 0; partition < maps.partitionCount; partition++) {
       for await (const batch of reader.partition(partition)) {
         const all = [...batch];
-        for (const { key, value } of all) sum += crc32(value, crc32(key));
+        // A sum beyond 53 bits would be rounded, and then depend on the order of the entries.
+        for (const { key, value } of all) sum = (sum + crc32(value, crc32(key))) % 2 ** 52;
         requireLifetimes(
           await expiry.entries(
             partition,
