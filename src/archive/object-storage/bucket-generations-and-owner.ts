@@ -3,6 +3,7 @@
  * which records the JetCluster that a prefix belongs to.
  */
 
+import { inParallel } from "../async/parallel.ts";
 import { ArchiveError } from "../format/errors.ts";
 import { archivedCollections, type Manifest } from "../format/manifest.ts";
 import {
@@ -94,6 +95,9 @@ export function writeOwner({ bucket, prefix }: Storage, owner: VolumeOwner, sign
   return bucket.put(`${prefix}${ownerFileName}`, encodeOwnerFile(owner), signal);
 }
 
+/** A manifest is small, so the time of a listing is mostly that of its round trips. */
+const concurrentManifests = 8;
+
 /**
  * Lists the generations newest first. They are sorted by save time, because numbering restarts at 1 on a recreated
  * volume.
@@ -105,22 +109,22 @@ export async function listStored(
   signal: AbortSignal,
   directoryPrefix = "generation-",
 ): Promise<StoredGeneration[]> {
-  const found = new Map<string, StoredObject[]>();
-  for await (const object of bucket.objects(`${prefix}${directoryPrefix}`, signal)) {
-    const [directory = "", file = ""] = object.key.slice(prefix.length).split("/");
-    if (file === "" || !parseGenerationDirectory(directory)) continue;
-    found.set(directory, [...(found.get(directory) ?? []), object]);
-  }
+  const listed: StoredObject[] = [];
+  for await (const object of bucket.objects(`${prefix}${directoryPrefix}`, signal)) listed.push(object);
+  const found = Map.groupBy(listed, ({ key }) => /^([^/]+)\/[^/]/.exec(key.slice(prefix.length))?.[1] ?? "");
   const generations: StoredGeneration[] = [];
-  for (const [directory, objects] of found) {
+  const reads = [...found].map(([directory, objects]) => async (stop: AbortSignal) => {
     const name = parseGenerationDirectory(directory);
-    if (!name) continue;
-    const content = await readStoredContent({ bucket, prefix }, name, objects, signal);
+    if (!name) return;
+    const content = await readStoredContent({ bucket, prefix }, name, objects, stop);
     const changed = Math.max(...objects.map(({ changedAt }) => changedAt.getTime()));
     const createdAt = new Date(content.kind === "complete" ? content.manifest.createdAt : changed);
     generations.push({ ...name, content, objects, createdAt });
-  }
-  return generations.sort((a, b) => b.createdAt.getTime() - a.createdAt.getTime() || b.number - a.number);
+  });
+  await inParallel(reads, concurrentManifests, signal);
+  return generations.sort(
+    (a, b) => b.createdAt.getTime() - a.createdAt.getTime() || b.number - a.number || (a.nonce < b.nonce ? -1 : 1),
+  );
 }
 
 /** Returns the object key for a file of a generation. */
