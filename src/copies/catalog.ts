@@ -51,7 +51,7 @@ export const chosenMark = (uid: string, at: number): Mark => `chosen-by-${uid}-a
 
 /**
  * Dates a new copy after all others on its volume, so that a node with a wrong clock cannot change their order.
- * @param notedAt the time of the copy that the ledger names, which a new volume lacks
+ * @param notedAt when the copy that the ledger names was saved or last chosen, because a new volume has no copies
  */
 export function dateOfNewCopy(volume: readonly Copy[], now: number, notedAt = 0): number {
   return Math.max(now, notedAt + 1, ...volume.filter(isComplete).map(({ savedAt }) => savedAt + 1));

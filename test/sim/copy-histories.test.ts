@@ -14,6 +14,10 @@ type Path = readonly EventName[];
 
 const has = (path: Path, words: RegExp) => path.some((name) => words.test(name));
 
+/** Such a copy has no mark, and no later one is dated after it. */
+const hasDiscardedCopyInFuture = ({ unrecordedRestore }: History, path: Path) =>
+  unrecordedRestore !== undefined && has(path, /clock ahead/);
+
 /**
  * A drill leaves the same bucket as a recovery if it continues from production's last upload, if production falls silent for
  * long, or if production itself has made no backup since its recovery.
@@ -39,7 +43,7 @@ const rules: Record<string, (history: History, path: Path) => boolean> = {
   "a recovery from one JetCluster's copies never asks": (history, path) =>
     recoverFromBucket(history) === "right" ||
     has(path, /drill|new JetCluster/) ||
-    (history.hasUnrecordedRestore === true && has(path, /clock/)),
+    hasDiscardedCopyInFuture(history, path),
   "neither does one after a backup of its successor": (history, path) =>
     recoverFromBucket(history) === "right" || has(path, /drill|clock/) || path.at(-1) !== "backup",
   "an upload that reports no problem is what a recovery returns": (history, path) =>
@@ -50,9 +54,10 @@ const rules: Record<string, (history: History, path: Path) => boolean> = {
     !history.wanted ||
     has(path, /clock/) ||
     recoverWithLedger(history, { ...history.production.ledger, cutoff: 0 }) === "right",
-  "an old export ends with the wanted copy, or names it": (history) =>
+  "an old export ends with the wanted copy, or names it": (history, path) =>
     !history.wanted ||
-    history.hasUnrecordedRestore ||
+    history.unrecordedRestore === "isLatest" ||
+    hasDiscardedCopyInFuture(history, path) ||
     history.production.exports.every((ledger) => recoverWithLedger(history, ledger) !== "wrong"),
 };
 

@@ -10,6 +10,8 @@ import { type Policy, prune } from "../../src/copies/prune.ts";
 
 export interface Ledger {
   readonly noted: Copy | undefined;
+  /** When a restore went back to that copy. */
+  readonly chosenAt?: number | undefined;
   /** The end of the last operation. */
   readonly cutoff: number;
   readonly members: string;
@@ -36,8 +38,8 @@ export interface History {
   /** The last of those whose upload has succeeded, and whether that upload reported no problem. */
   uploaded: string;
   isBackedUp: boolean;
-  /** The volume was lost before the bucket had learned of a restore, and no backup has superseded the copies that it discarded. */
-  hasUnrecordedRestore?: boolean;
+  /** Set if the volume was lost before the bucket had learned of a restore. */
+  unrecordedRestore?: "isLatest" | "precedesUpload";
 }
 
 const stepMillis = 1_000;
@@ -54,7 +56,7 @@ function changeMarks(history: History, { nonce }: Copy, change: (marks: readonly
 
 function record(history: History, cluster: Cluster, change: Partial<Ledger>): void {
   cluster.exports = [...cluster.exports, cluster.ledger];
-  cluster.ledger = { ...cluster.ledger, ...change };
+  cluster.ledger = { ...cluster.ledger, chosenAt: undefined, ...change };
   if (cluster === history.production && change.noted) {
     history.wanted = change.noted.nonce;
     history.isBackedUp = false;
@@ -90,7 +92,7 @@ function write(
   } as const;
   const kept = without(cluster.volume, prune(cluster.volume, policy));
   const number = 1 + Math.max(0, ...kept.filter((each) => each.kind === kind).map((each) => each.number));
-  const savedAt = dateOfNewCopy(kept, now, ledger.noted?.savedAt);
+  const savedAt = dateOfNewCopy(kept, now, Math.max(ledger.noted?.savedAt ?? 0, ledger.chosenAt ?? 0));
   const copy: Copy = {
     ...{ place: "volume", kind, number, nonce: `${kind} at ${history.now}`, state: "complete", marks, bytes: 1 },
     ...{ writer: uid, clusterId: ledger.members, beganAt: kind === "backup" ? now : savedAt, savedAt },
@@ -124,7 +126,7 @@ function finishUpload(
   if (cluster !== history.production) return;
   history.uploaded = added;
   history.isBackedUp = latest?.nonce === added && !rival;
-  if (history.isBackedUp) history.hasUnrecordedRestore = false;
+  history.unrecordedRestore &&= "precedesUpload";
 }
 
 function catchUp(history: History, cluster: Cluster): void {
@@ -178,7 +180,7 @@ function restore(
   if (!copy) return "impossible";
   download(cluster, copy);
   write(history, cluster, "archive", { pinned: [copy.nonce], marks });
-  replaceMembers(history, cluster, { noted: copy });
+  replaceMembers(history, cluster, { noted: copy, chosenAt: history.now + stepMillis });
   cluster.due = { restoredAt: history.now };
   const mark = chosenMark(cluster.uid, history.now);
   // The copies that the restore after a loss passes over are doubtful, so it leaves no mark on the volume.
@@ -234,7 +236,7 @@ const events = {
     return restore(h, h.production, find([...h.production.volume, ...h.bucket], h.wanted), "succeeds", ["doubtful"]);
   },
   "lost volume": (h) => {
-    h.hasUnrecordedRestore ||= h.production.due?.restoredAt !== undefined;
+    if (h.production.due?.restoredAt !== undefined) h.unrecordedRestore = "isLatest";
     Object.assign(h.production, { volume: [], lineage: [], due: undefined });
     if (h.wanted !== h.uploaded) h.wanted = undefined;
   },

@@ -60,7 +60,7 @@ export interface ArchivingTask extends Common {
   readonly keep: number;
   /** The nonce of the cluster's current archive, which is kept in addition to the `keep` newest generations. */
   readonly noted?: string;
-  /** The time of that archive, in milliseconds since the epoch. */
+  /** When that archive was saved or last chosen, in milliseconds since the epoch. */
   readonly notedAt?: number;
   /** The nonces of the generations that a user has asked to restore, which are never deleted. */
   readonly pinned?: readonly string[];

@@ -74,8 +74,8 @@ export interface BackupSource {
    * The nonce of the archive or backup that the user may want to restore. If it is a backup, it is retained regardless
    * of `keep`.
    */
-  readonly retainedNonce: string | undefined;
-  /** The time of that copy, after which a new one is dated. */
+  readonly retainedNonce?: string | undefined;
+  /** A new copy is dated after this time. */
   readonly retainedAt?: string | undefined;
   /** The nonces of the copies that the restores of single maps or jobs need. They are retained too. */
   readonly pinnedNonces?: readonly string[];

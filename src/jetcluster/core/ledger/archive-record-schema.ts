@@ -101,3 +101,9 @@ export function archiveKind({ live, savedByStop }: Archive): "backup" | "archive
 export function archiveName(archive: Archive): string {
   return `${archiveKind(archive)} ${archive.generation}`;
 }
+
+/** Tells a Job which copy to keep, and dates its new copy after that one and after those that a restore has discarded. */
+export function retained(archive: Archive | undefined): { retainedNonce?: string; retainedAt?: string } {
+  const retainedAt = [archive?.savedAt ?? "", archive?.chosenAt ?? ""].sort()[1];
+  return { ...(archive && { retainedNonce: archive.nonce }), ...(retainedAt && { retainedAt }) };
+}

@@ -53,7 +53,7 @@ export interface ArchiveTask {
    * of `spec.losslessRestart.archive.keep`.
    */
   readonly retainedNonce?: string;
-  /** The time of that archive, after which the new one is dated. */
+  /** The new copy is dated after this time. */
   readonly retainedAt?: string;
   /** For a save: the nonce of an older copy that an unresolved loss needs. It is retained too. */
   readonly lastGoodNonce?: string;

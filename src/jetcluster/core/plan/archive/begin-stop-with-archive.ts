@@ -2,6 +2,7 @@
 
 import { formatAllMembers } from "../../../../lib/format-numbers.ts";
 import type { ArchiveTask } from "../../desired/archive/archive-job.ts";
+import { retained } from "../../ledger/archive-record-schema.ts";
 import type { StopOperation, StopReason } from "../../ledger/operation.ts";
 import { beginArchiveStop, enterHalting, suspendForArchive } from "../../ledger/stop-transitions.ts";
 import { findSaveJob, saveTask } from "../../model/archive/find-archive-job.ts";
@@ -163,8 +164,7 @@ function retention(
 ): Pick<ArchiveTask, "retainedNonce" | "retainedAt" | "lastGoodNonce" | "doubtful"> {
   const { archive, loss } = context.ledger;
   return {
-    ...(archive && { retainedNonce: archive.nonce }),
-    ...(archive?.savedAt && { retainedAt: archive.savedAt }),
+    ...retained(archive),
     ...(loss?.lastGood && { lastGoodNonce: loss.lastGood.nonce }),
     ...(doubtAboutCopy(context) && { doubtful: true }),
   };

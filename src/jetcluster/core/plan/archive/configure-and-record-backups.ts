@@ -7,6 +7,7 @@ import { storageOf } from "../../../../api/jetcluster/spec/object-storage.ts";
 import { longestPauseSeconds } from "../../../../lib/cron.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
 import type { BackupSource } from "../../desired/desired-state-inputs.ts";
+import { retained } from "../../ledger/archive-record-schema.ts";
 import { isLossRecorded, type Ledger, suspendedJobs } from "../../ledger/ledger.ts";
 import { type Evidence, lastGoodCopy, totalLoss } from "../../ledger/loss-record.ts";
 import { isMapIncomplete } from "../../ledger/map-restore-record.ts";
@@ -61,8 +62,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
         : undefined,
     ...(partial && { mayBeIncomplete: true }),
     ...((partial || isLossRecorded(ledger)) && { doubtful: true }),
-    retainedNonce: lastGoodCopy(ledger)?.nonce,
-    retainedAt: lastGoodCopy(ledger)?.savedAt,
+    ...retained(lastGoodCopy(ledger)),
     ...(pinnedNonces.length > 0 && { pinnedNonces }),
   };
 }

@@ -5,6 +5,7 @@
  */
 
 import type { Millis } from "../../../../lib/millis.ts";
+import { retained } from "../../ledger/archive-record-schema.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { partialLoss } from "../../ledger/loss-record.ts";
 import { isInterimBackup } from "../../model/archive/find-archive-job.ts";
@@ -41,8 +42,7 @@ export function startInterimBackup(context: LedgerContext): Step | undefined {
     size,
     clusterId: ledger.clusterId,
     deadlineSeconds: Math.ceil(millisUntilHandover(context) / 1_000),
-    ...(ledger.archive && { retainedNonce: ledger.archive.nonce }),
-    ...(ledger.archive?.savedAt && { retainedAt: ledger.archive.savedAt }),
+    ...retained(ledger.archive),
     ...(ledger.jobsOnHold && { held: ledger.jobsOnHold }),
     ...(config?.running && { declared: config.running.declared }),
   } as const;

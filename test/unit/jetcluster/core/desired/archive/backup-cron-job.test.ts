@@ -6,7 +6,13 @@ import { backupCronJob } from "../../../../../../src/jetcluster/core/desired/arc
 import { kubernetesSchedule } from "../../../../../../src/lib/cron.ts";
 import { desiredContext } from "../desired-fixture.ts";
 
-const source = { clusterName: "orders", mapStores: {}, clusterId: "id-1", retainedNonce: "0123456789abcdef" };
+const source = {
+  clusterName: "orders",
+  mapStores: {},
+  clusterId: "id-1",
+  retainedNonce: "0123456789abcdef",
+  retainedAt: "2026-01-01T00:00:00.000Z",
+};
 
 function buildCronJob(backup: NonNullable<JetClusterSpecInput["backup"]>, more: Partial<typeof source> = {}) {
   const spec = { losslessRestart: { mode: "Archive" as const }, backup };
@@ -32,6 +38,7 @@ describe("the backup CronJob", () => {
       bytesPerSecond: 20 * 2 ** 20,
       clusterId: "id-1",
       noted: source.retainedNonce,
+      notedAt: Date.parse(source.retainedAt),
       membersOf: { name: "orders-members", port: 5701 },
       owner: { namespace: "shop", name: "orders" },
     });
