@@ -8,6 +8,7 @@ import { createKubeClient } from "../../../src/kube/client/client.ts";
 import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
 import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 import { until } from "../../../test/cluster/run.ts";
+import { startBackups } from "./scale-backups.ts";
 import { FakeNode } from "./scale-node.ts";
 import type { Latency } from "./scale-results.ts";
 
@@ -21,6 +22,7 @@ const afterEditMillis = 250;
 interface ScaleClusters {
   create(count: number): Promise<void>;
   allReady(count: number, timeoutMillis: number): Promise<void>;
+  backUp(count: number): Promise<void>;
   /**
    * Sets a new client for each cluster's NetworkPolicy to admit. This updates a child object without restarting any
    * member.
@@ -59,11 +61,12 @@ export async function createScaleClusters(
   for (const running of [node, policies, jetClusters]) void running.run(signal).catch(() => undefined);
   await Promise.all([policies.synced(signal), jetClusters.synced(signal)]);
 
-  const ready = () =>
+  const countWith = (condition: string) =>
     jetClusters
       .list()
-      .filter(({ status }) => status?.conditions?.some(({ type, status: is }) => type === "Ready" && is === "True"))
+      .filter(({ status }) => status?.conditions?.some(({ type, status: is }) => type === condition && is === "True"))
       .length;
+  const ready = () => countWith("Ready");
   let edits = 0;
 
   const measureEdit = async (index: number): Promise<number> => {
@@ -107,6 +110,11 @@ export async function createScaleClusters(
         throw new Error(`${ready()} of ${count} are Ready`);
       };
       await until("all JetClusters to be Ready", all, { timeoutMillis, everyMillis: 500 });
+    },
+    async backUp(count) {
+      await startBackups(client);
+      const all = async () => (countWith("BackedUp") === count ? true : undefined);
+      await until("all backups to be recorded", all, { timeoutMillis: 30 * minute, everyMillis: 500 });
     },
     async edit(count, how) {
       const indexes = Array.from({ length: count }, (_, index) => index);

@@ -48,7 +48,9 @@ writeFileSync(join(directory, "audit-policy.yaml"), auditPolicy);
 writeFileSync(auditLog, "");
 
 const server = await startTestApiServer({
-  controllers: ["statefulset-controller", "serviceaccount-controller", "persistentvolume-binder-controller"],
+  controllers: ["statefulset", "serviceaccount", "persistentvolume-binder", "cronjob", "job", "garbage-collector"].map(
+    (name) => `${name}-controller`,
+  ),
   extraArguments: [
     ...[`--audit-policy-file=${join(directory, "audit-policy.yaml")}`, `--audit-log-path=${auditLog}`],
     ...["--audit-log-maxsize=0", "--audit-log-mode=batch", "--audit-log-batch-max-wait=1s"],
@@ -108,6 +110,7 @@ try {
   const settling = sumCosts([costNow(), await waitUntilIdle()]);
   record({ name: "coming up", seconds, ...sumCosts([settling, untilReady]), cpuSeconds: untilReady.cpuSeconds });
   record({ name: "settling", seconds: (Date.now() - began) / 1_000 - seconds, ...settling, requests: {}, writes: 0 });
+  await phase("a backup of each", () => clusters.backUp(count).then(() => undefined));
   await wait("at rest", steadyStateMillis);
   await phase("edits", () => clusters.edit(Math.min(count, 50), "one by one"));
   await phase("100 edits at once", () => clusters.edit(Math.min(count, 100), "at once"));

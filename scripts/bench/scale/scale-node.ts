@@ -4,6 +4,7 @@ import { createInformer } from "../../../src/kube/cache/informer.ts";
 import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { NotFoundError } from "../../../src/kube/errors.ts";
 import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
+import { finishedBackup } from "./scale-backups.ts";
 import { FakeEngines } from "./scale-members.ts";
 
 /** The address range of the members. The whole range is routed to this machine. */
@@ -85,12 +86,12 @@ export class FakeNode {
       ...writeOptions,
       subresource: "binding",
     });
+    if (labels?.[label.archiveOf]) return this.#setStatus(pod, finishedBackup(pod, next));
     this.#engines.join(cluster, next);
     await this.#tell(pod, next, true);
   }
 
-  async #tell({ metadata, spec }: Pod, podIP: string, ready: boolean): Promise<void> {
-    const { namespace = "", name = "" } = metadata;
+  async #tell(pod: Pod, podIP: string, ready: boolean): Promise<void> {
     const now = new Date().toISOString();
     const readyStatus = ready ? "True" : "False";
     const conditions = ["Initialized", "ContainersReady", "Ready", "PodScheduled"].map((type) => ({
@@ -98,7 +99,7 @@ export class FakeNode {
       status: type.endsWith("Ready") ? readyStatus : "True",
       lastTransitionTime: now,
     }));
-    const containerStatuses = (spec?.containers ?? []).map(({ name: container, image = "" }) => ({
+    const containerStatuses = (pod.spec?.containers ?? []).map(({ name: container, image = "" }) => ({
       name: container,
       image,
       imageID: image,
@@ -108,6 +109,10 @@ export class FakeNode {
       state: { running: { startedAt: now } },
     }));
     const status = { phase: "Running", podIP, podIPs: [{ ip: podIP }], startTime: now, conditions, containerStatuses };
+    await this.#setStatus(pod, status);
+  }
+
+  async #setStatus({ metadata: { namespace = "", name = "" } }: Pod, status: object): Promise<void> {
     const body = { apiVersion: "v1", kind: "Pod", metadata: { name, namespace }, status };
     await this.#client.apply({ resource: resources.pods, namespace, name }, body, {
       ...writeOptions,
