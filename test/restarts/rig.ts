@@ -39,7 +39,8 @@ type Command =
   | { readonly do: "addPartition" | "awaitFailure" }
   | { readonly do: "endInput"; readonly time: number }
   | { readonly do: "restart" | "crash" | "scale" | "suspend" | "resume" | "export" }
-  | { readonly do: "awaitInput" | "read" | "close" | "listProcessors" | "listUsedProcessors" };
+  | { readonly do: "awaitInput"; readonly sources: number }
+  | { readonly do: "read" | "close" | "listProcessors" | "listUsedProcessors" };
 
 export interface Rig extends AsyncDisposable {
   send(command: Command): Promise<string[]>;

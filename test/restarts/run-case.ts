@@ -91,7 +91,8 @@ class Run {
       });
       await this.#awaitStart();
       await this.#write(predecessor.reads);
-      for (const step of ["awaitInput", "suspend", "export"] as const) await this.#rig.send({ do: step });
+      await this.#awaitInput();
+      for (const step of ["suspend", "export"] as const) await this.#rig.send({ do: step });
     }
     await this.#submit();
     await this.#awaitStart();
@@ -100,7 +101,12 @@ class Run {
   /** With `latest`, the input begins when the source has first asked the brokers. */
   async #awaitStart(): Promise<void> {
     const { source, consumer } = this.#case.job;
-    if (source === "kafka" && consumer?.offsetReset === "latest") await this.#rig.send({ do: "awaitInput" });
+    if (source === "kafka" && consumer?.offsetReset === "latest") await this.#awaitInput();
+  }
+
+  /** A join reads the topic twice, and either source can be the slower one. */
+  async #awaitInput(): Promise<void> {
+    await this.#rig.send({ do: "awaitInput", sources: this.#case.job.stage.kind === "join" ? 2 : 1 });
   }
 
   async restart(restart: Restart): Promise<void> {
@@ -108,7 +114,7 @@ class Run {
     if (restart.addsPartition) await this.#rig.send({ do: "addPartition" });
     if (kind === "exception" || kind === "repair") return this.#failAndContinue(restart);
     await this.#write(after);
-    if (isCaughtUp) await this.#rig.send({ do: "awaitInput" });
+    if (isCaughtUp) await this.#awaitInput();
     if (kind === "lull" || kind === "longLull") return sleep(kind === "lull" ? 2_500 : 72_000);
     // Some crashes must find a periodic snapshot with these events.
     if (kind === "crash") await sleep(backlog * 4);
@@ -138,7 +144,7 @@ class Run {
     const { job } = this.#case;
     await this.#write(this.#unwritten.length);
     if (usesEventTime(job)) await this.#rig.send({ do: "endInput", time: endOfTime + job.lag });
-    await this.#rig.send({ do: "awaitInput" });
+    await this.#awaitInput();
     const read = async () => (await this.#rig.send({ do: "read" })).sort();
     const deadline = Date.now() + (wasNamed(this.#case, this.warnings) ? 500 : timeoutMillis);
     const awaitResults = async () => {

@@ -97,8 +97,8 @@ final class Input {
         }
     }
 
-    boolean isRead(RunningJob job) throws ReflectiveOperationException {
-        return topic != null ? topic.isReadBy(job.kafkaConsumers()) : READ.size() == WRITTEN.size();
+    boolean isRead(RunningJob job, int sources) throws ReflectiveOperationException {
+        return topic != null ? topic.isReadBy(job.kafkaConsumers(), sources) : READ.size() == WRITTEN.size();
     }
 
     /** A negative lag means that the job has no timestamps. */

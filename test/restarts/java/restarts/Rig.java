@@ -92,7 +92,8 @@ public final class Rig {
                 input.end(command.get("time").asLong());
                 break;
             case "awaitInput":
-                job.await("the source to read its input", () -> input.isRead(job));
+                int sources = command.get("sources").asInt();
+                job.await("the source to read its input", () -> input.isRead(job, sources));
                 break;
             case "close":
                 Topic.Thrower.IDS.clear();

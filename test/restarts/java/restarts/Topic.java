@@ -97,7 +97,7 @@ public final class Topic {
     }
 
     /** Whether the consumers are at the end of each partition, even if they have skipped records to get there. */
-    boolean isReadBy(List<Object> consumers) throws ReflectiveOperationException {
+    boolean isReadBy(List<Object> consumers, int sources) throws ReflectiveOperationException {
         int finished = 0;
         for (Object consumer : consumers) {
             SubscriptionState state = (SubscriptionState) field(field(consumer, "delegate", consumer), "subscriptions");
@@ -115,8 +115,7 @@ public final class Topic {
                 return false;
             }
         }
-        // An SQL job can read the topic twice.
-        return finished > 0 && finished % endOffsets.length == 0;
+        return finished == sources * endOffsets.length;
     }
 
     /** Returns the address of a proxy, through which some consumers need seconds to learn the topic's partitions. */
