@@ -133,6 +133,7 @@ export const fullOnlyFiles = [
     "backup/azure-drill",
     "backup/commands",
     "backup/current-bucket",
+    "backup/earlier-copies",
     "backup/lost-volume",
     "backup/exported-objects",
     "backup/lost-copies",

@@ -117,9 +117,9 @@ function objectionTo(
   search: NewerSearch & { now: number },
 ): Objection | undefined {
   const { writers, after, clusterId, now } = search;
+  if (copies.some(({ nonce, marks }) => nonce === copy.nonce && marks.includes("abandoned"))) return "abandoned";
   if (!writers.includes(copy.writer ?? "")) return "otherWriter";
   if (copy.marks.includes("doubtful")) return "doubtful";
-  if (copies.some(({ nonce, marks }) => nonce === copy.nonce && marks.includes("abandoned"))) return "abandoned";
   if (after === undefined) return "noCutoff";
   if (copy.beganAt <= after) return "beforeCutoff";
   // Such a date does not show on which side of the cutoff the copy was made.

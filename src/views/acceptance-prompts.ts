@@ -8,7 +8,7 @@ export const actionDescriptions: Record<AcceptedAction, string> = {
   "lose-data": "continue with the requested change, although jobs or maps will lose state",
   "submit-again": "change the engine's minor version; the operator resubmits JetJobs, and you resubmit other jobs",
   "acknowledge-loss": "continue with the current state after a loss; new backups will displace those from before it",
-  "restore-archive": "discard the members' current state and restore the last good copy",
+  "restore-archive": "restore the last good copy, and discard any state that the members have now",
   "lower-job-quorum": "let protected jobs from the archive run with fewer members than they require",
   "exceed-memory": "continue with the requested change, although members may run out of heap and lose data",
   "resume-jobs": "let the restored jobs and all JetJobs run, so that they write to their sinks",

@@ -44,8 +44,9 @@ const maxNoteLength = 600;
 /** @param skips newest first */
 export function skippedField(skips: readonly string[]): { skipped?: string } {
   const text = skips.join("; ");
-  const total = text.length > maxNoteLength ? ` (${skips.length} in all)` : "";
-  return text === "" ? {} : { skipped: truncateText(text, maxNoteLength) + total };
+  if (text.length <= maxNoteLength) return text === "" ? {} : { skipped: text };
+  const whole = text.slice(0, Math.max(text.lastIndexOf("; ", maxNoteLength), skips[0]?.length ?? 0));
+  return { skipped: `${truncateText(whole, maxNoteLength)} (${skips.length} in all)` };
 }
 
 export function noteFields(rival: NamedCopy | undefined, notRemoved: Error | undefined) {

@@ -58,3 +58,7 @@ export function withSourceBucket(cluster: JetCluster, { otherBucket }: BackupSou
     ? { ...cluster, spec: { ...spec, backup: { ...(spec.backup ?? backup.parse({})), to: otherBucket } } }
     : cluster;
 }
+
+/** `spec.restoreFrom` cannot be added to an existing JetCluster. */
+export const startFromNamedCopy =
+  "delete this JetCluster, which has no data yet; then create it with the bucket and that ID as the name in spec.restoreFrom";

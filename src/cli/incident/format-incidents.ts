@@ -19,6 +19,7 @@ import {
   withAcceptCommands,
   withConnectionFlags,
 } from "../../views/suggested-commands.ts";
+import { startFromNamedCopy } from "../backup/choose-backup-source.ts";
 import { objectTitle } from "../fetch-clusters.ts";
 import { formatCommands, formatHeading, formatObstacle, paragraph } from "../format-obstacles.ts";
 import type { Selection } from "../jetjob/fetch-jet-jobs.ts";
@@ -115,8 +116,9 @@ function formatIncident(
 function formatOtherCopies({ terminal, commands }: Output, { metadata }: JetCluster, { cause }: Incident): string {
   if (!cause.command?.endsWith("/restore-archive")) return "";
   const list = commands.plugin(`backup list ${metadata.name} -n ${metadata.namespace}`);
-  const restore = commands.plugin(`backup restore ${metadata.name} ID -n ${metadata.namespace}`);
-  return paragraph(terminal, "Copies", `to restore another copy instead, find its ID with ${list}, and run ${restore}`);
+  const command = commands.plugin(`backup restore ${metadata.name} ID -n ${metadata.namespace}`);
+  const restore = cause.check === "PrefixHasCopies" ? startFromNamedCopy : `run ${command}`;
+  return paragraph(terminal, "Copies", `to restore another copy instead, find its ID with ${list}, and ${restore}`);
 }
 
 function formatStopped({ terminal, commands }: Output, cluster: JetCluster, waitingJobs: readonly JetJob[]): string {

@@ -25,7 +25,7 @@ import {
   parsePlace,
   resolveId,
 } from "../../backup/backup-catalog-and-ids.ts";
-import { parseSource } from "../../backup/choose-backup-source.ts";
+import { parseSource, startFromNamedCopy } from "../../backup/choose-backup-source.ts";
 import { describeBucketBehind } from "../../backup/describe-bucket-behind.ts";
 import { describeNewerJetJobs } from "../../backup/describe-newer-jet-jobs.ts";
 import { describeRepeatedWrites } from "../../backup/describe-repeated-writes.ts";
@@ -199,6 +199,10 @@ function startingRequest({ spec }: JetCluster, ledger: Ledger | undefined): Rest
 function rejectIfUnrestorable(session: Session, cluster: JetCluster): void {
   const [paused] = pausedNotice(session, cluster);
   if (paused !== undefined) throw new Refused(`${namespacedName(cluster)} is paused. ${paused}`);
+  if (cluster.status?.blockedBy?.some(({ check }) => check === "PrefixHasCopies" || check === "PrefixUnchecked"))
+    throw new Refused(
+      `${namespacedName(cluster)} has never started. To start from a copy's ID, ${startFromNamedCopy}.`,
+    );
   if (cluster.spec.replicas === 0) {
     throw new Refused(
       `${namespacedName(cluster)} has spec.replicas: 0. Set spec.suspend to true and spec.replicas to the size that it should start with.`,

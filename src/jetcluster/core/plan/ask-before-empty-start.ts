@@ -7,6 +7,7 @@ import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import { storageOf } from "../../../api/jetcluster/spec/object-storage.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import { bucketUrl } from "../desired/archive/storage-arguments-and-mounts.ts";
+import { editCommand } from "../messages/kubectl-commands.ts";
 import { findArchiveJob } from "../model/archive/find-archive-job.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { recoverState } from "../model/reconstruct-lost-ledger.ts";
@@ -15,7 +16,7 @@ import { runArchiveJob } from "./archive/manage-archive-job.ts";
 import { archiveImageKnown } from "./checks/archive/archive-volume-usable.ts";
 import { type Blocker, blocked, type Step, waitOrBlocked } from "./step/step.ts";
 
-function isNewBesideBucket(context: ClusterContext): boolean {
+export function isNewBesideBucket(context: ClusterContext): boolean {
   const { restoreFrom, backup } = context.cluster.spec;
   const hasPods = context.pods.length + context.earlierPods.length > 0;
   return !restoreFrom && backup?.to !== undefined && usesArchive(context) && !hasPods && !recoverState(context);
@@ -72,6 +73,8 @@ function prefixUnchecked(context: ClusterContext, url: string, cause: string): B
     remedy:
       "fix the cause, which would also fail every backup; the operator retries every minute. " +
       `To start empty regardless: ${acceptCommand(context, "acknowledge-loss")}`,
+    // Users run the suggested command, so it must not be the one that starts empty.
+    command: editCommand("jetcluster", context.cluster.metadata),
     accepts: ["acknowledge-loss"],
   };
 }

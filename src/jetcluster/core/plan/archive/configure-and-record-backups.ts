@@ -25,6 +25,7 @@ import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { doubtAboutCopy, partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
+import { isNewBesideBucket } from "../ask-before-empty-start.ts";
 import { backupBlocker, defaultBackupsLackVolume } from "../checks/archive/archive-volume-usable.ts";
 import { checkMajorityActive, membersAccountedFor } from "../checks/cluster-health.ts";
 import { passes } from "../checks/gates.ts";
@@ -36,8 +37,10 @@ import { deletedVolumeText } from "./record-lost-volume.ts";
 
 /** Returns what the backup CronJob should back up, or undefined if no backup can be made. */
 export function backupSource(context: ClusterContext): BackupSource | undefined {
-  const { ledger, cluster, statefulSet } = context;
-  if (!usesArchive(context) || !ledger || backupBlocker(context)) return undefined;
+  const { ledger } = context;
+  if (!usesArchive(context) || backupBlocker(context)) return undefined;
+  // The plugin lists copies with the CronJob's pod, and a new cluster may be asking which of them it should start from.
+  if (!ledger) return isNewBesideBucket(context) ? { ...connectionSettings(context), clusterId: undefined } : undefined;
   const partial = partialLossSinceArchive(context);
   const isLost = hasLoss(context, "Total") || partial?.certain || findLoss(context, "BeforeStop")?.certain;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
@@ -53,8 +56,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     ...(defaultBackupsLackVolume(context) && { lacksVolume: true }),
     ...(incompleteMaps.length > 0 && { incompleteMaps }),
     ...(ledger.jobsOnHold && { held: ledger.jobsOnHold }),
-    clusterName: runningClusterName(context),
-    mapStores: statefulSet?.mapStores ?? mapStoresFromSpec(cluster.spec),
+    ...connectionSettings(context),
     ...(context.config?.running && { declared: context.config.running.declared }),
     clusterId:
       isRunningNormally(ledger) && !isLost && !isJobBeingReplaced && !isRestoringPart(context)
@@ -65,6 +67,11 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     ...retained(lastGoodCopy(ledger)),
     ...(pinnedNonces.length > 0 && { pinnedNonces }),
   };
+}
+
+function connectionSettings(context: ClusterContext): Pick<BackupSource, "clusterName" | "mapStores"> {
+  const mapStores = context.statefulSet?.mapStores ?? mapStoresFromSpec(context.cluster.spec);
+  return { clusterName: runningClusterName(context), mapStores };
 }
 
 /** Jobs that the operator suspended for a membership change would be copied as if the user had suspended them. */

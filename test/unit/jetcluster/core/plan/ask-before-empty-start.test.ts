@@ -41,6 +41,10 @@ test("does not take a bucket that fails for an empty one", () => {
   expect(planWith(refused)).toMatchObject({ for: { check: "PrefixUnchecked", observed: naming("Access Denied") } });
 });
 
+test("does not suggest the empty start while the bucket fails", () => {
+  expect(planWith(refused)).toMatchObject({ for: { command: naming("kubectl edit") } });
+});
+
 test.each([withCopies, refused])("starts empty on request, and uses up the acceptance", (work) => {
   const ledger = { accepted: `${clusterUid}/1/acknowledge-loss` };
   expect(planWith(work, "acknowledge-loss")).toMatchObject({ effect: { ...startsEmpty.effect, ledger } });
