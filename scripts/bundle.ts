@@ -77,7 +77,7 @@ async function bundlePrograms(
     metafile: true,
     logLevel: "error",
     banner: { js: `#!/usr/bin/env node\n${nodeCheck}\n${requireForPackages}` },
-    plugins: [withoutUnusedModels, withoutUnusedTransports, ...plugins],
+    plugins: [withoutUnusedTransports, withoutUnusedModels, ...plugins],
   });
   const browser = names.includes("dashboard") ? [await writeAssets(join(directory, "dashboard"))] : [];
   const packages = bundledPackages([metafile, ...browser]);
@@ -134,7 +134,8 @@ const withoutUnusedModels: Plugin = {
 
 /**
  * KubeConfig imports the dependencies of its generated clients and of SOCKS proxies. Neither is used (see
- * src/kube/client/connection-pool.ts), and they would take a quarter of the operator's heap.
+ * src/kube/client/connection-pool.ts), and they would take a quarter of the operator's heap. PortForward imports two of those
+ * clients to look up Services and Deployments, and they would be a third of what the plugin compiles at each start.
  */
 const withoutUnusedTransports: Plugin = {
   name: "without unused transports",
@@ -143,9 +144,13 @@ const withoutUnusedTransports: Plugin = {
     context.onResolve({ filter }, ({ path, importer }) =>
       importer.includes("/@kubernetes/client-node/") ? { path, namespace: "left-out" } : undefined,
     );
-    context.onLoad({ filter, namespace: "left-out" }, ({ path }) => ({
+    context.onResolve({ filter: /^\.\/gen\/index\.js$/ }, ({ importer }) =>
+      importer.endsWith("/client-node/dist/portforward.js") ? { path: "API", namespace: "left-out" } : undefined,
+    );
+    context.onLoad({ filter: /./, namespace: "left-out" }, ({ path }) => ({
       contents: `class LeftOut { constructor() { throw new Error("${path} is not in this bundle"); } }
-        export { LeftOut as Agent, LeftOut as ProxyAgent, LeftOut as fetch, LeftOut as SocksClient, LeftOut as SocksProxyAgent };`,
+        export { LeftOut as Agent, LeftOut as ProxyAgent, LeftOut as fetch, LeftOut as SocksClient, LeftOut as SocksProxyAgent };
+        export { LeftOut as AppsV1Api, LeftOut as CoreV1Api };`,
     }));
   },
 };

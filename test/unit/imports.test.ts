@@ -15,7 +15,7 @@ const allowed: Record<string, readonly string[]> = {
   config: ["api"],
   hazelcast: [],
   api: ["hazelcast"],
-  "jetcluster/core": ["api", "hazelcast"],
+  "jetcluster/core": ["api", "copies", "hazelcast"],
   "jetcluster/metrics": ["api", "hazelcast", "observability"],
   "jetcluster/controller": [
     "api",

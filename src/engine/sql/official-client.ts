@@ -49,6 +49,7 @@ export interface OfficialClient {
   decode(data: Buffer): Promise<Value>;
 }
 
+/** The default of 4,096 is twice as fast for small rows, but a member holds each batch in its heap, however large the rows are. */
 const rowsPerFetch = 512;
 const narrowColumns: Readonly<Record<number, NarrowNumber>> = {
   [SqlColumnType.TINYINT]: "byte",
