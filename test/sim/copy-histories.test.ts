@@ -14,9 +14,8 @@ type Path = readonly EventName[];
 
 const has = (path: Path, words: RegExp) => path.some((name) => words.test(name));
 
-/** Such a copy has no mark, and no later one is dated after it. */
-const hasDiscardedCopyInFuture = ({ unrecordedRestore }: History, path: Path) =>
-  unrecordedRestore !== undefined && has(path, /clock ahead/);
+/** A new volume's copies are dated before such a copy, and displace the one that has the restore's mark. */
+const hasDiscardedCopyInFuture = (path: Path) => /clock ahead.*restore.*lost volume/.test(path.join());
 
 /**
  * A drill leaves the same bucket as a recovery if it continues from production's last upload, if production falls silent for
@@ -41,9 +40,7 @@ const rules: Record<string, (history: History, path: Path) => boolean> = {
   "with right clocks, a drill wins only if it looks like a recovery": (history, path) =>
     recoverFromBucket(history) !== "wrong" || has(path, /clock/) || looksLikeRecovery(history, path),
   "a recovery from one JetCluster's copies never asks": (history, path) =>
-    recoverFromBucket(history) === "right" ||
-    has(path, /drill|new JetCluster/) ||
-    hasDiscardedCopyInFuture(history, path),
+    recoverFromBucket(history) === "right" || has(path, /drill|new JetCluster/) || hasDiscardedCopyInFuture(path),
   "neither does one after a backup of its successor": (history, path) =>
     recoverFromBucket(history) === "right" || has(path, /drill|clock/) || path.at(-1) !== "backup",
   "an upload that reports no problem is what a recovery returns": (history, path) =>
@@ -56,8 +53,8 @@ const rules: Record<string, (history: History, path: Path) => boolean> = {
     recoverWithLedger(history, { ...history.production.ledger, cutoff: 0 }) === "right",
   "an old export ends with the wanted copy, or names it": (history, path) =>
     !history.wanted ||
-    history.unrecordedRestore === "isLatest" ||
-    hasDiscardedCopyInFuture(history, path) ||
+    history.hasUnrecordedRestore ||
+    hasDiscardedCopyInFuture(path) ||
     history.production.exports.every((ledger) => recoverWithLedger(history, ledger) !== "wrong"),
 };
 

@@ -38,8 +38,8 @@ export interface History {
   /** The last of those whose upload has succeeded, and whether that upload reported no problem. */
   uploaded: string;
   isBackedUp: boolean;
-  /** Set if the volume was lost before the bucket had learned of a restore. */
-  unrecordedRestore?: "isLatest" | "precedesUpload";
+  /** The volume was lost before the bucket had learned of a restore, and nothing has been uploaded since. */
+  hasUnrecordedRestore?: boolean;
 }
 
 const stepMillis = 1_000;
@@ -126,7 +126,7 @@ function finishUpload(
   if (cluster !== history.production) return;
   history.uploaded = added;
   history.isBackedUp = latest?.nonce === added && !rival;
-  history.unrecordedRestore &&= "precedesUpload";
+  history.hasUnrecordedRestore = false;
 }
 
 function catchUp(history: History, cluster: Cluster): void {
@@ -236,7 +236,7 @@ const events = {
     return restore(h, h.production, find([...h.production.volume, ...h.bucket], h.wanted), "succeeds", ["doubtful"]);
   },
   "lost volume": (h) => {
-    if (h.production.due?.restoredAt !== undefined) h.unrecordedRestore = "isLatest";
+    if (h.production.due?.restoredAt !== undefined) h.hasUnrecordedRestore = true;
     Object.assign(h.production, { volume: [], lineage: [], due: undefined });
     if (h.wanted !== h.uploaded) h.wanted = undefined;
   },
