@@ -7,12 +7,13 @@ import {
   restoreValue,
 } from "../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
 import { type Resource, resources } from "../../src/kube/resource-types.ts";
+import { acceptArchive } from "./archive-user-actions.ts";
 import { goBackTo, keepOnlyBucket } from "./invariants/recovered-content.ts";
 import type { StoredObject } from "./model/api-server.ts";
 import type { ArchiveVolume, StoredGeneration } from "./model/archive-volume.ts";
 import { copiedAt } from "./model/bucket.ts";
 import { clusterName } from "./stored-cluster.ts";
-import { edit, isSteady, type UserAction } from "./user-actions.ts";
+import { edit, isStateLost, isSteady, type UserAction } from "./user-actions.ts";
 import type { World } from "./world.ts";
 
 export function action(message: string, when: UserAction["when"], act: UserAction["act"]): UserAction {
@@ -109,6 +110,29 @@ export const recoverFromBucket = (when: UserAction["when"], named?: StoredGenera
     world.backupTruth.continuesFrom(copiedAt(copy));
     world.startOperator();
   });
+
+const isAskedAboutPrefix = ({ cluster }: World) => cluster?.status?.blockedBy?.[0]?.check === "PrefixHasCopies";
+
+/** Accepts the restore that the status offers after an import. An export that names no copy leads to the question about the prefix. */
+export const acceptRestoreAfterImport: UserAction = {
+  ...action(
+    "accepts the restore",
+    (world) => isStateLost(world) || isAskedAboutPrefix(world),
+    (world) => {
+      const { latest } = world.bucket;
+      if (!latest || !isAskedAboutPrefix(world)) return acceptArchive(world, "MembersReplaced");
+      world.archiveTruth.beginsWith(latest);
+      world.backupTruth.continuesFrom(copiedAt(latest));
+      const { value = "" } =
+        world.cluster?.status?.acceptances?.find((each) => each.action === "restore-archive") ?? {};
+      world.api.change("person", jetClusterResource, clusterName, ({ metadata, ...object }) => ({
+        ...object,
+        metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.accept]: value } },
+      }));
+    },
+  ),
+  pause: [1_000, 30_000],
+};
 
 function loseNamespace({ api, engine, archivePods, operators, recordedJobs }: World): void {
   for (const operator of operators) operator.kill();

@@ -5,6 +5,7 @@ import { resources } from "../../src/kube/resource-types.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { backupActions } from "./backup-user-actions.ts";
 import {
+  acceptRestoreAfterImport,
   action,
   damageNewestUpload,
   exportObjects,
@@ -28,7 +29,7 @@ const spec: JetClusterSpecInput = { replicas: 3, losslessRestart: { mode: "Archi
 const automatic = { ...spec, backup: { ...backup, autoRestore: { maxAgeSeconds: 3_600 } } };
 
 const jobs = [submit("protected", { protected: true }, { when: isSteady }), archiveActions.writers()];
-const accept = archiveActions.goBackFromNothing({ when: isStateLost, pause: [1_000, 30_000] });
+const accept = acceptRestoreAfterImport;
 const stop = edit({ suspend: true }, { when: backedUp });
 const start = edit({ suspend: false }, { when: isStopped });
 const isRestored = (world: World) => world.ledger?.restored !== undefined && isSteady(world);
@@ -194,6 +195,11 @@ export const bucketWorkloads: readonly Workload[] = [
     exportObjects(now),
     importLater(empty),
     { ...accept, pause: [30_000, 60_000] },
+  ]),
+  workload("export: before the first backup, only the JetCluster and its PVC", [
+    exportObjects(now),
+    importLater({ ...stamp, volume: "an empty volume" }),
+    accept,
   ]),
   workload("export: before a stop and a start", [exportObjects(backedUp), stop, start, importLater(snapshot), accept]),
   workload("export: during a start", [stop, start, exportObjects(now), importLater(snapshot)]),

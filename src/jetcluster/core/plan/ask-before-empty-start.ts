@@ -19,7 +19,10 @@ import { type Blocker, blocked, type Step, waitOrBlocked } from "./step/step.ts"
 export function isNewBesideBucket(context: ClusterContext): boolean {
   const { restoreFrom, backup } = context.cluster.spec;
   const hasPods = context.pods.length + context.earlierPods.length > 0;
-  return !restoreFrom && backup?.to !== undefined && usesArchive(context) && !hasPods && !recoverState(context);
+  if (restoreFrom || backup?.to === undefined || !usesArchive(context) || hasPods) return false;
+  // A PVC that was exported before the first backup names no copy, although the bucket has had some since.
+  const recovered = recoverState(context);
+  return !recovered || (recovered.ofPredecessor && !recovered.archive);
 }
 
 /** Whether the user has chosen the copy that a recovery from `spec.backup.to` returns. */

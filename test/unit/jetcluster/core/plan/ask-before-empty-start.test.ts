@@ -1,10 +1,11 @@
 import { expect, test } from "vitest";
 import { annotation, finalizer } from "../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { toClaimRecord } from "../../../../../src/jetcluster/core/ledger/pvc-recovery-annotation.ts";
 import type { ArchiveJobFacts } from "../../../../../src/jetcluster/core/model/archive/archive-pvc-and-job-types.ts";
 import { plan } from "../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../naming.ts";
 import { archiveMode, claim } from "../archive-fixture.ts";
-import { clusterUid, now, observe } from "../observation-fixture.ts";
+import { clusterUid, formedLedger, now, observe } from "../observation-fixture.ts";
 
 const spec = { ...archiveMode, backup: { to: { s3: { bucket: "backups" } } } };
 
@@ -35,6 +36,13 @@ test("names the copies and both choices", () => {
   expect(planWith(withCopies)).toMatchObject({
     by: [{ check: "PrefixHasCopies", observed: naming("backup-7"), accepts }],
   });
+});
+
+test("also asks beside an earlier JetCluster's PVC that names no copy", () => {
+  const stamp = toClaimRecord({ ...formedLedger(3), uid: "earlier" }, "orders");
+  const archive = { claim: { ...claim, stamp }, work: withCopies };
+  const step = plan(observe({ spec, archive, metadata: { finalizers: [finalizer], generation: 1 } }));
+  expect(step).toMatchObject({ by: [{ check: "PrefixHasCopies" }] });
 });
 
 test("does not take a bucket that fails for an empty one", () => {
