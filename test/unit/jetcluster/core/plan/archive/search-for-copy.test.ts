@@ -132,18 +132,15 @@ test("members that have kept their state end the doubt about an inherited ledger
   expect(written(plan(cluster(adopted, { spec }))).inherited).toBeUndefined();
 });
 
-test.each([ago(7), undefined])(
-  "a ledger inherits the backups and the cutoff %s of a stamp without a copy",
-  (passedOverUntil) => {
-    const stamp = { ...toClaimRecord(formedLedger(3, { uid: "old" }), "orders"), passedOverUntil };
-    const observation = observe({
-      spec: { ...archiveMode, backup },
-      archive: { claim: { ...claim, stamp }, work: undefined },
-      ...accepted,
-    });
-    expect(plan(observation)).toMatchObject({ effect: { ledger: { inherited: { uids: ["old"], passedOverUntil } } } });
-  },
-);
+test.each([ago(7), undefined])("a ledger inherits the backups and the cutoff %s of a stamp", (passedOverUntil) => {
+  const stamp = { ...toClaimRecord(formedLedger(3, { uid: "old", archive }), "orders"), passedOverUntil };
+  const observation = observe({
+    spec: { ...archiveMode, backup },
+    archive: { claim: { ...claim, stamp }, work: undefined },
+    ...accepted,
+  });
+  expect(plan(observation)).toMatchObject({ effect: { ledger: { inherited: { uids: ["old"], passedOverUntil } } } });
+});
 
 const stopped = { inherited, loss: undefined, clusterId: undefined, stopped: { lossless: true, at: archive.at } };
 const noMembers = { size: 0, spec: { ...archiveMode, backup: { to: backup.to }, replicas: 3 }, jobs: "NoAnswer" };
