@@ -74,8 +74,10 @@ export const backupActions = {
   writeStock: (timing?: Timing) =>
     act(
       "replaces the stock",
-      ({ engine, timeline }) =>
-        engine.largest?.maps.write(stockMap, { size: stockSize, value: { writtenAt: timeline.now } }, false),
+      ({ engine: { largest }, timeline }) => {
+        if (largest?.state === "PASSIVE") return;
+        largest?.maps.write(stockMap, { size: stockSize, value: { writtenAt: timeline.now } }, false);
+      },
       timing,
     ),
   hasStockBackup: ({ ledger, archiveTruth }: World) =>

@@ -16,6 +16,7 @@ import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
 import { hasOwnedPvc, liveStock } from "./invariants/recovered-content.ts";
 import { crashLane } from "./lanes.ts";
+import { stockIn, stockMap } from "./model/stock.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
@@ -237,9 +238,32 @@ describe("after a backup whose upload has failed", () => {
 });
 
 describe("a deletion", () => {
+  test("uploads again if the pod of a long upload is killed", async () => {
+    const world = await backedUpCluster();
+    const stock = liveStock(world);
+    world.bucket.uploadMillis = 200_000;
+    deleteCluster().act(world);
+    await until(world, isUploading);
+    await world.timeline.advance(150_000);
+    world.archivePods.kill();
+    await until(world, allGone);
+    expect(stockIn(world.bucket.latest?.files.get(stockMap))).toEqual(stock);
+  });
+
+  test("outlasts a brief outage of the bucket", async () => {
+    const world = await backedUpCluster();
+    world.bucket.refuses = true;
+    deleteCluster().act(world);
+    await until(world, ({ ledger }) => ledger?.uploadDue?.failure !== undefined);
+    await world.timeline.advance(40_000);
+    world.bucket.refuses = false;
+    await until(world, allGone);
+    expect(world.bucket.stops).toHaveLength(1);
+  });
+
   test.each([
-    [{ refuses: true }, 120],
-    [{ lacksSecret: true }, 120],
+    [{ refuses: true }, 200],
+    [{ lacksSecret: true }, 200],
     [{ uploadMillis: hourMillis }, 720],
   ])("gives up a bucket with %j within %i s, and warns", async (fault, seconds) => {
     const world = await backedUpCluster();

@@ -170,8 +170,8 @@ export class BackupTruth {
     if (keptSince === undefined || reportedAt >= doubtedSince || this.#disturbed.has(nonce)) return false;
     if (this.#overlapping.has(nonce) && !this.#recorded.has(nonce)) return false;
     return !this.#world.engine.losses.some(
-      ({ at, smallerSide, intactSurvivors }) =>
-        !smallerSide && !intactSurvivors.includes(clusterId) && at >= keptSince && at <= savedAt,
+      ({ at, smallerSide, intactSurvivors, clusterId: loser }) =>
+        loser === clusterId && !smallerSide && !intactSurvivors.includes(clusterId) && at >= keptSince && at <= savedAt,
     );
   }
 

@@ -50,6 +50,8 @@ export interface PartitionLoss {
   readonly smallerSide: boolean;
   /** If the last member of a subcluster has ended, the cluster IDs of the others that still have all their partitions. */
   readonly intactSurvivors: readonly string[];
+  /** The cluster that has lost the partitions. Members that restart behind a split form another one, which holds nothing. */
+  readonly clusterId: string;
   readonly partitions: readonly number[];
   readonly cause: "crash" | "leave" | "split";
 }
@@ -484,6 +486,7 @@ export class Engine {
     const intact = others.filter((other) => other.members.some(isInCluster) && other.table.lost.size === 0);
     this.losses.push({
       at: this.timeline.now,
+      clusterId: subcluster.clusterId,
       subclusters: this.subclusters.length,
       members,
       smallerSide,

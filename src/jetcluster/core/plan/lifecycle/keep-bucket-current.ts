@@ -58,6 +58,7 @@ export function startUpload(context: LedgerContext): Step | undefined {
   const due = dueUpload(context);
   const work = context.archive?.work;
   if (!due || isUpload(work) || isImageCheck(work) || !mayStart(context, due)) return undefined;
+  if (isPausing(context, due)) return undefined;
   // A Job that the API server keeps rejecting would block the cluster.
   const refusal = context.rejectedRequests.find(({ effect }) => effect === "CreateArchiveJob");
   if (refusal) return recordFailure(context, due, refusal.message);
@@ -65,14 +66,18 @@ export function startUpload(context: LedgerContext): Step | undefined {
   return step.kind === "effect" ? step : undefined;
 }
 
-/** A deletion gives the upload one attempt. The caller checks its timeout, which an operator restart would renew. */
+/** The caller checks the deletion's timeout too, which an operator restart would renew. */
 export function deletionAwaitsUpload(context: ClusterContext): boolean {
   const { cluster, ledger, now, deleting } = context;
   const { graceful, timeoutSeconds = Number.POSITIVE_INFINITY } = cluster.spec.deletion;
   const due = dueUpload(context);
   if (!deleting || !due || !ledger?.stopped || !graceful) return false;
-  const since = Math.max(Date.parse(cluster.metadata.deletionTimestamp ?? ""), Date.parse(ledger.stopped.at));
-  return now - since <= timeoutSeconds * 1_000 && mayStart(context, due);
+  return now - deletedAndStoppedAt(context) <= timeoutSeconds * 1_000 && mayStart(context, due);
+}
+
+function deletedAndStoppedAt({ cluster, ledger }: ClusterContext): Millis {
+  const deletedAt = Date.parse(cluster.metadata.deletionTimestamp ?? "");
+  return ledger?.stopped ? Math.max(deletedAt, Date.parse(ledger.stopped.at)) : deletedAt;
 }
 
 function mayUpload(context: ClusterContext, { copy }: DueUpload): boolean {
@@ -89,21 +94,29 @@ function mayUpload(context: ClusterContext, { copy }: DueUpload): boolean {
 const startAfterChoiceMillis: Millis = 30_000;
 const shortestPauseMillis: Millis = 60_000;
 const longestPauseMillis: Millis = 3_600_000;
+/** A deletion outlasts an evicted pod or a brief outage, but not a bucket whose Secret was deleted with the cluster. */
+const deletionRetriesMillis: Millis = 60_000;
+const deletionPauseMillis: Millis = 10_000;
+
+function mayStart(context: ClusterContext, due: DueUpload): boolean {
+  const { since, failure, adopted } = due;
+  if (adopted || context.namespaceTerminating) return false;
+  if (!mayUpload(context, due) || !passes(context, archiveVolumeExists)) return false;
+  if (!context.deleting || !failure) return true;
+  return Date.parse(failure.at) < Math.max(deletedAndStoppedAt(context), Date.parse(since)) + deletionRetriesMillis;
+}
 
 /**
  * The pauses grow during an outage, because a node that fails with the volume attached delays the next save. An edit of the
- * spec or a deletion ends the pause.
+ * spec or a deletion ends such a pause.
  */
-function mayStart(context: ClusterContext, due: DueUpload): boolean {
-  const { now, cluster, deleting } = context;
-  const { since, failure } = due;
-  if (due.adopted) return false;
-  if (context.namespaceTerminating || !mayUpload(context, due) || !passes(context, archiveVolumeExists)) return false;
-  if (!failure) return deleting || !isCopyChosen(cluster) || Math.abs(now - Date.parse(since)) > startAfterChoiceMillis;
+function isPausing({ now, cluster, deleting }: ClusterContext, { since, failure }: DueUpload): boolean {
+  if (!failure)
+    return !deleting && isCopyChosen(cluster) && Math.abs(now - Date.parse(since)) <= startAfterChoiceMillis;
   const failedAt = Date.parse(failure.at);
-  if (deleting) return failedAt < Date.parse(cluster.metadata.deletionTimestamp ?? "");
+  if (deleting) return Math.abs(now - failedAt) <= deletionPauseMillis;
   const pause = Math.min(Math.max((failedAt - Date.parse(since)) / 2, shortestPauseMillis), longestPauseMillis);
-  return failure.generation !== cluster.metadata.generation || Math.abs(now - failedAt) > pause;
+  return failure.generation === cluster.metadata.generation && Math.abs(now - failedAt) <= pause;
 }
 
 function uploadTask(context: ClusterContext, { copy, since, abandoned, failure }: DueUpload): ArchiveAttempt {
