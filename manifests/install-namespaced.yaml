@@ -5924,6 +5924,25 @@ spec:
                           description: When the items were counted.
                           format: date-time
                           maxLength: 64
+                    lastKafkaLag:
+                      type: array
+                      description: The last known lag of a job that does not run. Everything that was written since then adds to it.
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - source
+                        properties:
+                          source:
+                            type: string
+                            description: Name of the stage.
+                            maxLength: 1024
+                          records:
+                            type: integer
+                            description: Records that it has yet to fetch. Absent if the brokers do not answer.
+                            minimum: 0
+                            format: int64
                     blocked:
                       type: object
                       description: Set when the job is found to be blocked, and kept until it makes progress.

@@ -5,6 +5,8 @@
 
 import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
 import type { JetJob, JetJobStatus } from "../api/jetjob/jet-job.ts";
+import { totalLag } from "../hazelcast/kafka/kafka-lag.ts";
+import { formatCount } from "../lib/format-numbers.ts";
 import { type Obstacle, stalledWithoutBlocker, unobservedSpecObstacles } from "./blockers-and-risks.ts";
 import type { Health } from "./health-and-job-summaries.ts";
 
@@ -52,6 +54,13 @@ export function summarizeFlow({ flow }: JetJobStatus = {}): string | undefined {
   return items
     ? `${state ?? "Unknown"}, ${items.in.toLocaleString("en-US")} in, ${items.out.toLocaleString("en-US")} out`
     : state;
+}
+
+/** Only a running job can ask the brokers, so the lag of a suspended one is the time since it has saved its position. */
+export function summarizeSuspendedLag({ phase, flow, lastSnapshot }: JetJobStatus = {}) {
+  if (phase !== "Suspended" || !flow?.lastKafkaLag || !lastSnapshot) return undefined;
+  const records = totalLag(flow.lastKafkaLag);
+  return { since: lastSnapshot.completedAt, earlier: records ? formatCount(records, "record") : undefined };
 }
 
 export function listWarnings({ status }: JetJob): string[] {

@@ -17,7 +17,7 @@ const exclusions: readonly Exclusion[] = [
     },
   },
   {
-    reason: "It needs a database, a broker or a server. The Kafka and PostgreSQL examples have their own tests.",
+    reason: "It needs a database, a broker or a server. Kafka has its own row, and PostgreSQL its own test.",
     methods: {
       HazelcastInstance: "getDataConnectionService",
       Sources: "jdbc jmsQueue jmsQueueBuilder jmsTopic jmsTopicBuilder socket",

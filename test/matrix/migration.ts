@@ -6,7 +6,7 @@ import { allCpData, failures } from "./cells.ts";
 import type { SmallRows } from "./small-rows.ts";
 
 /** Migrates to a second JetCluster and checks the rows there. The column's own check then shows that the source is unchanged. */
-export async function migrate(source: TestedCluster, rows?: SmallRows): Promise<void> {
+export async function migrate(source: TestedCluster, rows?: Partial<Pick<SmallRows, "checkCopy">>): Promise<void> {
   const copy = testedCluster(source.namespace, `${source.name}-copy`);
   const { apiVersion, kind, spec } = await source.read();
   const clients = [...spec.network.clients, { podSelector: { matchLabels: { [label.archiveOf]: copy.name } } }];
@@ -28,7 +28,7 @@ export async function migrate(source: TestedCluster, rows?: SmallRows): Promise<
     const named = new Set(status?.migration?.notCopied.map((item) => item.replace(/^job state\//, "job/")));
     // No client can list the CP objects of another cluster, so one warning stands for all of them.
     if (status?.migration?.warnings.some((warning) => warning.includes("any CP data"))) named.add(allCpData);
-    const failed = failures((await rows?.checkCopy(copy, named)) ?? []);
+    const failed = failures((await rows?.checkCopy?.(copy, named)) ?? []);
     if (failed.length > 0) throw new Error(`in the copy, which names ${[...named].join(", ")}: ${failed.join("; ")}`);
   } finally {
     await copy.remove();

@@ -16,11 +16,15 @@ import type { SmallRows } from "./small-rows.ts";
 /** The operator has refused an operation for lack of memory, and the request has been withdrawn. */
 export class Refusal extends Error {}
 
+/** What an operation needs from the jobs that go through it. */
+export type RestartedJobs = Pick<SmallRows, "suspendAndResume" | "upgradeJetJobs" | "replaceJetJobState"> &
+  Partial<Pick<SmallRows, "checkCopy">>;
+
 export interface Operation {
   readonly name: string;
   readonly passage: Passage;
   /** @throws Refusal */
-  run(cluster: TestedCluster, rows?: SmallRows): Promise<unknown>;
+  run(cluster: TestedCluster, rows?: RestartedJobs): Promise<unknown>;
 }
 
 /** In the order in which they run. The upgrade is last, because it applies only to older engines and replaces them. */
@@ -139,7 +143,7 @@ async function restoreMaps(cluster: TestedCluster): Promise<void> {
   }
 }
 
-async function restoreJobs(cluster: TestedCluster, rows?: SmallRows): Promise<void> {
+async function restoreJobs(cluster: TestedCluster, rows?: RestartedJobs): Promise<void> {
   let id: string | undefined;
   await rows?.replaceJetJobState(async (job) => {
     id ??= await backUp(cluster);

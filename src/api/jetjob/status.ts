@@ -68,6 +68,9 @@ const flow = z.object({
       "The counts since the job last started. They are refreshed with the state, and every five to ten minutes.",
     )
     .exactOptional(),
+  lastKafkaLag: kafkaLagStatus()
+    .describe("The last known lag of a job that does not run. Everything that was written since then adds to it.")
+    .exactOptional(),
   blocked: z
     .object({
       since: time().describe("Since when the job has made no progress."),

@@ -10,6 +10,7 @@ import {
   listWarnings,
   summarizeFlow,
   summarizeJetJobHealth,
+  summarizeSuspendedLag,
 } from "../../views/jet-job-summaries.ts";
 import type { Session } from "../api-server-session.ts";
 import { objectTitle } from "../fetch-clusters.ts";
@@ -53,15 +54,11 @@ export function formatJobStatusScreen(terminal: Terminal, job: JetJob, now: numb
 function summaryRows(job: JetJob, now: number): [string, string][] {
   const { spec, status = {} } = job;
   const { jobStatus, jobId, revision, restarts, lastSnapshot: snapshot, lastError, rollout } = status;
-  const items = status.flow?.items;
   const rows: [string, string | undefined][] = [
     ["Cluster", spec.cluster],
     ["Job", [jobStatus, jobId && `ID ${jobId}`].filter(Boolean).join(", ")],
     ["Data", flowText(status, now)],
-    [
-      "Kafka lag",
-      items?.kafkaLag && `${describeKafkaLags(items.kafkaLag)}, measured ${formatAge(items.countedAt, now)} ago`,
-    ],
+    ["Kafka lag", kafkaLagText(status, now)],
     ["Warning", describeFlowWarnings(status.flow)],
     ["Revision", revision?.toString()],
     ["Restarts", restarts ? String(restarts) : undefined],
@@ -78,6 +75,15 @@ function summaryRows(job: JetJob, now: number): [string, string][] {
     ...listWarnings(job).map((text): [string, string] => ["Warning", text]),
   ];
   return rows.flatMap(([fact, value]) => (value ? [[fact, printableText(value)]] : []));
+}
+
+function kafkaLagText(status: JetJobStatus, now: number): string | undefined {
+  const items = status.flow?.items;
+  if (items?.kafkaLag) return `${describeKafkaLags(items.kafkaLag)}, measured ${formatAge(items.countedAt, now)} ago`;
+  const { since, earlier } = summarizeSuspendedLag(status) ?? {};
+  return (
+    since && `all input of the last ${formatAge(since, now)}${earlier ? `, and about ${earlier} from before` : ""}`
+  );
 }
 
 /** Says why the job is suspended, and what an edit will do when it resumes. */

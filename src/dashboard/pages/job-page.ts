@@ -3,7 +3,8 @@ import { jobChildNames, jobLabel } from "../../api/jetjob/labels-annotations-and
 import { type JobLedger, ledgerKey, readJobLedger } from "../../jetjob/core/ledger/ledger.ts";
 import { type KubeObject, resources } from "../../kube/resource-types.ts";
 import type { KubeEvent } from "../../views/kubernetes-events.ts";
-import type { EventView, JobMessage, LiveView, LogLine, Part } from "../api-types.ts";
+import type { EventView, Part } from "../api-types.ts";
+import type { JobMessage, LiveView, LogLine } from "../job-api-types.ts";
 import { createJobLogs, type LogSource } from "../sources/job-logs.ts";
 import { awaitFirstList, type Watched, watchResource, withData } from "../sources/watch-resource.ts";
 import type { Pod } from "../views/cluster-view.ts";

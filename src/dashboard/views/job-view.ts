@@ -3,10 +3,11 @@ import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import type { JobLedger } from "../../jetjob/core/ledger/ledger.ts";
 import { patchJobCommand } from "../../jetjob/core/plan/step/kubectl-commands.ts";
 import { summarizeJobs } from "../../views/health-and-job-summaries.ts";
-import { currentJobError, findJetJobObstacles } from "../../views/jet-job-summaries.ts";
+import { currentJobError, findJetJobObstacles, summarizeSuspendedLag } from "../../views/jet-job-summaries.ts";
 import { findJobLoad } from "../../views/job-load-summaries.ts";
 import { createCommandRewriter, withConnectionFlags } from "../../views/suggested-commands.ts";
-import type { Blocker, JobView, SuggestedCommand } from "../api-types.ts";
+import type { Blocker, SuggestedCommand } from "../api-types.ts";
+import type { JobView } from "../job-api-types.ts";
 import { toBacklog } from "./backlog.ts";
 import { rolloutView } from "./operation-steps.ts";
 import { type EngineJob, engineJobRow, jetJobRow } from "./overview-rows.ts";
@@ -39,6 +40,7 @@ export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Pre
     })),
     items: status.flow?.items,
     lastSnapshot,
+    suspendedLag: summarizeSuspendedLag(job.status),
     takesNoSnapshots: status.inEffect?.processingGuarantee === "None",
     snapshotCopies: status.snapshotCopies ?? [],
     warnings: status.warnings?.map(({ reason, message }) => ({ reason, message: mask(message) })),

@@ -3,7 +3,7 @@ import type { JobLoad, VertexLoad } from "../../hazelcast/job-load.ts";
 import { countDropped, type JobSample } from "../../hazelcast/job-sample.ts";
 import { totalLag } from "../../hazelcast/kafka/kafka-lag.ts";
 import type { LoadVerdict } from "../../jetcluster/core/model/load/assess-job-load.ts";
-import type { LiveView, LoadMeasurements, VertexView } from "../api-types.ts";
+import type { LiveView, LoadMeasurements, VertexView } from "../job-api-types.ts";
 import { type TimedLoad, toBacklog } from "./backlog.ts";
 import type { Presenter } from "./presenter.ts";
 

@@ -1,9 +1,10 @@
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import express, { type Response } from "express";
-import type { ClusterMessage, JobMessage, OverviewMessage } from "../../../src/dashboard/api-types.ts";
+import type { ClusterMessage, OverviewMessage } from "../../../src/dashboard/api-types.ts";
 import { buildAssets } from "../../../src/dashboard/build-assets.ts";
 import { appDocument, contentSecurityPolicy } from "../../../src/dashboard/http/html-documents.ts";
+import type { JobMessage } from "../../../src/dashboard/job-api-types.ts";
 
 export type Message = OverviewMessage | ClusterMessage | JobMessage;
 

@@ -1,13 +1,7 @@
 /** Realistic messages of a job's page. */
 
-import type {
-  JobView,
-  LiveView,
-  LoadMeasurements,
-  LogLine,
-  Part,
-  VertexView,
-} from "../../../src/dashboard/api-types.ts";
+import type { Part } from "../../../src/dashboard/api-types.ts";
+import type { JobView, LiveView, LoadMeasurements, LogLine, VertexView } from "../../../src/dashboard/job-api-types.ts";
 import { ago, condition, events, jobRow, ready, session } from "./cluster-fixtures.ts";
 import type { Message } from "./fixture-server.ts";
 

@@ -2,7 +2,7 @@
 
 import type { Browser, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
-import type { LiveView } from "../../../src/dashboard/api-types.ts";
+import type { LiveView } from "../../../src/dashboard/job-api-types.ts";
 import { launchChromium, openPage, region, waitForText } from "../../browser/chromium.ts";
 import { saveScreenshots, waitForLayout } from "../../browser/screenshots.ts";
 import {

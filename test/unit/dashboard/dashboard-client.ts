@@ -1,7 +1,8 @@
 import { type IncomingHttpHeaders, type IncomingMessage, type RequestOptions, request } from "node:http";
 import { text } from "node:stream/consumers";
 import { vi } from "vitest";
-import type { ClusterMessage, JobMessage, OverviewMessage } from "../../../src/dashboard/api-types.ts";
+import type { ClusterMessage, OverviewMessage } from "../../../src/dashboard/api-types.ts";
+import type { JobMessage } from "../../../src/dashboard/job-api-types.ts";
 import { type DashboardOptions, startDashboard } from "../../../src/dashboard/start-dashboard.ts";
 import { splitStreamLines } from "../../../src/kube/client/split-lines.ts";
 import type { CommandFormatter } from "../../../src/views/suggested-commands.ts";

@@ -1,4 +1,5 @@
-import type { Backlog, JobMessage, JobView, LiveView, Part, Severity } from "../../api-types.ts";
+import type { Backlog, Part, Severity } from "../../api-types.ts";
+import type { JobMessage, JobView, LiveView } from "../../job-api-types.ts";
 import { Blockers } from "../components/blockers.tsx";
 import { CommandsPanel } from "../components/command.tsx";
 import { ConditionsPanel } from "../components/conditions.tsx";

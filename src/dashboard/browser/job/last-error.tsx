@@ -1,4 +1,4 @@
-import type { JobView } from "../../api-types.ts";
+import type { JobView } from "../../job-api-types.ts";
 import { Notice } from "../components/notice.tsx";
 import { Ago } from "../components/time.tsx";
 

@@ -1,4 +1,5 @@
-import type { LiveView, Part } from "../../api-types.ts";
+import type { Part } from "../../api-types.ts";
+import type { LiveView } from "../../job-api-types.ts";
 import { Notice } from "../components/notice.tsx";
 import { Panel } from "../components/panel.tsx";
 import { PartContent } from "../components/part.tsx";

@@ -1,5 +1,6 @@
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { LogLine, Part } from "../../api-types.ts";
+import type { Part } from "../../api-types.ts";
+import type { LogLine } from "../../job-api-types.ts";
 import { Panel } from "../components/panel.tsx";
 import { PartContent } from "../components/part.tsx";
 import { formatClock } from "../model/format.ts";

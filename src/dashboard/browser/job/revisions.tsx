@@ -1,4 +1,4 @@
-import type { JobView, RevisionView } from "../../api-types.ts";
+import type { JobView, RevisionView } from "../../job-api-types.ts";
 import { Panel } from "../components/panel.tsx";
 import { Ago } from "../components/time.tsx";
 import { noValue } from "../model/format.ts";

@@ -1,4 +1,4 @@
-import type { LiveView, VertexView } from "../../api-types.ts";
+import type { LiveView, VertexView } from "../../job-api-types.ts";
 import { Panel } from "../components/panel.tsx";
 import { Status } from "../components/status.tsx";
 import { formatAmount, formatMillis, formatPercent, formatRate, noValue } from "../model/format.ts";

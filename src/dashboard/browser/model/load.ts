@@ -1,4 +1,4 @@
-import type { LiveView, LoadMeasurements } from "../../api-types.ts";
+import type { LiveView, LoadMeasurements } from "../../job-api-types.ts";
 
 export type Pressure = "low" | "high";
 

@@ -32,9 +32,12 @@ export function flowStatus(
     ? ledger.job?.revision.number
     : observation.jetJob.status?.flow?.lastInputRevision;
   const lateEvents = lateEventsStatus(observation, items);
+  const previous = isExecuting || ledger.job?.completed ? undefined : previousFlow(inputs);
+  const lastKafkaLag = previous?.items?.kafkaLag ?? previous?.lastKafkaLag;
   const flow = {
     ...(state !== undefined && { state }),
     ...(items && { items }),
+    ...(lastKafkaLag && { lastKafkaLag }),
     ...(blocked && { blocked }),
     ...(lateEvents && { lateEvents }),
     ...(lastInputRevision !== undefined && { lastInputRevision }),

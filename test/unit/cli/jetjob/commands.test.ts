@@ -78,6 +78,17 @@ describe("status", () => {
     );
   });
 
+  test("shows the Kafka lag of a suspended job as a time, but none for a job that may be running", async () => {
+    const flow = { lastKafkaLag: [{ source: "payments", records: 700 }] };
+    const lastSnapshot = { completedAt: since, bytes: 1, durationMillis: 1 };
+    api.objects["jetjobs"] = [jetJob("fraud", { phase: "Suspended", flow, lastSnapshot })];
+    expect((await api.plugin("status", "fraud")).printed).toContain(
+      "all input of the last 3 min, and about 700 records from before",
+    );
+    api.objects["jetjobs"] = [jetJob("fraud", { phase: "Unknown", flow, lastSnapshot })];
+    expect((await api.plugin("status", "fraud")).printed).not.toContain("Kafka lag");
+  });
+
   test("escapes control characters in the job's error", async () => {
     api.objects["jetjobs"] = [jetJob("fraud", { lastError: { at: since, revision: 4, message: "bad\u001b[2Jinput" } })];
     const { printed } = await api.plugin("status", "fraud");

@@ -1,4 +1,4 @@
-import type { LiveView } from "../../../api-types.ts";
+import type { LiveView } from "../../../job-api-types.ts";
 import { Panel } from "../../components/panel.tsx";
 import { formatMillis, formatPercent, formatRate } from "../../model/format.ts";
 import type { TimedLoad } from "../../model/load.ts";

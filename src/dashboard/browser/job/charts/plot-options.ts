@@ -1,5 +1,5 @@
 import type uPlot from "uplot";
-import type { LoadMeasurements } from "../../../api-types.ts";
+import type { LoadMeasurements } from "../../../job-api-types.ts";
 import { formatClock } from "../../model/format.ts";
 import type { TimedLoad } from "../../model/load.ts";
 

@@ -1,5 +1,5 @@
 import { useMemo } from "preact/hooks";
-import type { LiveView } from "../../../api-types.ts";
+import type { LiveView } from "../../../job-api-types.ts";
 import { queuePressure } from "../../model/load.ts";
 import { useWidth } from "../../state/use-width.ts";
 import { type GraphLayout, layOutGraph, minScale } from "./layout.ts";

@@ -1,5 +1,5 @@
 import { Graph, layout } from "@dagrejs/dagre";
-import type { EdgeView } from "../../../api-types.ts";
+import type { EdgeView } from "../../../job-api-types.ts";
 
 export const vertexSize = { width: 184, height: 122 } as const;
 

@@ -1,4 +1,4 @@
-import type { LiveView, VertexView } from "../../../api-types.ts";
+import type { LiveView, VertexView } from "../../../job-api-types.ts";
 import { formatMillis, formatPercent, formatRate } from "../../model/format.ts";
 import { queuePressure } from "../../model/load.ts";
 import { vertexSize } from "./layout.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import type { LiveView } from "../../../../../src/dashboard/api-types.ts";
 import { loadHistory, withoutMissingEnds } from "../../../../../src/dashboard/browser/model/load.ts";
+import type { LiveView } from "../../../../../src/dashboard/job-api-types.ts";
 
 const job = { queueFill: 1 };
 const sink = { queueFill: 0.2 };

@@ -114,6 +114,13 @@ describe("a job that reads Kafka", () => {
     expect([lagAfter(0, 1_200), lagAfter(1_200, 0), lagAfter(0, 50)]).toEqual([1_200, 0, 0]);
   });
 
+  test("keeps its last lag while it is suspended, and only then", () => {
+    const suspended = publish(watch(stable, 10, flowing, 700).last, { job: { status: "SUSPENDED" } });
+    const later = publish(suspended, { seconds: 600 });
+    expect(later.jetJob.status?.flow).toMatchObject({ lastKafkaLag: [{ source: "source", records: 700 }] });
+    expect(publish(later, { job: { status: "RUNNING" } }).jetJob.status?.flow?.lastKafkaLag).toBeUndefined();
+  });
+
   test("reports a silent source at once although items still flow", () => {
     const { writes } = watch(watch(stable, 20, flowing, 5).last, 10, flowing, "NoAnswer");
     expect(writes.at(-1)?.flow?.items?.kafkaLag).toEqual([{ source: "source" }]);
