@@ -1,5 +1,6 @@
 /** Orders what a status reports: one cause first, then its consequences, and then the problems that are independent of it. */
 
+import { splitCheckMessage } from "../api/common/check-message.ts";
 import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
 import { recordLossReasons } from "../api/common/lost-records.ts";
 import type { Condition, JetCluster } from "../api/jetcluster/jet-cluster.ts";
@@ -33,6 +34,8 @@ interface ClusterIncident extends Incident {
 }
 
 const lossReasons = ["StateLost", "StatePartlyLost", "MembersReplaced", "JobsVanished"];
+/** With other reasons, a repair comes before the acceptances. */
+const decisionReasons = [...lossReasons, "PrefixHasCopies", "SnapshotIncomplete"];
 /** What conditions report whenever members come and go. */
 const membershipReasons = [
   "MembersUnknown",
@@ -93,10 +96,8 @@ export function explainJetJob(job: JetJob): Incident | undefined {
   return { cause, summary, consequences: [], others };
 }
 
-/** A condition has the three parts of a failed check in one message, which may end with a note in parentheses. */
 function splitMessage(obstacle: Obstacle): Obstacle {
-  const [, observed, needed, remedy] = /^(.+?)\. Needed: (.+?)\. (.+?)\.?$/s.exec(obstacle.observed) ?? [];
-  return !obstacle.remedy && observed && needed && remedy ? { ...obstacle, observed, needed, remedy } : obstacle;
+  return obstacle.remedy ? obstacle : { ...obstacle, ...splitCheckMessage(obstacle.observed) };
 }
 
 const firstSentence = (text: string) => text.split(/(?<=\.) (?=[A-Z])/, 1)[0] ?? text;
@@ -190,9 +191,9 @@ export function describeWaitingJob(job: JetJob): string {
   return `JetJob ${job.metadata.name} waits for the cluster (${findJetJobObstacles(job)[0]?.check})`;
 }
 
-function nextStep(object: JetCluster | JetJob, { observed, needed, remedy, otherCommands }: Obstacle): string {
+function nextStep(object: JetCluster | JetJob, { check, observed, needed, remedy, otherCommands }: Obstacle): string {
   if (remedy === "wait") return `wait for ${needed}`;
-  if (otherCommands && needed?.startsWith("your decision")) return "decide between the commands below";
+  if (otherCommands && needed && decisionReasons.includes(check)) return "decide between the commands below";
   if (remedy !== undefined) return remedy;
   if (observed === findCondition(object, "StateLost")?.message)
     return "wait until the operator has checked the members";

@@ -114,6 +114,18 @@ test("a restore cancels the upload, and the bucket then returns the chosen backu
   expect([world.bucket.latest?.number, world.bucket.stops]).toEqual([1, []]);
 });
 
+test("the start after a restore by name records that choice on the volume", async () => {
+  const world = await backedUpCluster();
+  backupActions.startBackup().act(world);
+  for (const { when, act } of restoreByName("volume")) {
+    await until(world, when!);
+    act(world);
+  }
+  await until(world, ({ archivePods }) => archivePods.programs.some(({ task }) => task.kind === "restore"));
+  const job = world.api.get(resources.jobs, childNames(clusterName).archiveJob);
+  expect(JSON.stringify(job?.spec)).toContain(`--mark=chosen-by-${world.cluster?.metadata.uid}-at-`);
+});
+
 describe("after a second backup with unwanted entries", () => {
   async function withUnwantedBackup() {
     const world = await backedUpCluster();

@@ -16,13 +16,11 @@ import type { Session } from "../api-server-session.ts";
 import {
   containerState,
   ignoreNotFound,
-  isUnknownToImage,
   type JobRef,
   podStartMillis,
   readJob,
   readPodRefusal,
   readProgressLine,
-  tooOldMessage,
 } from "./helper-kubernetes-job.ts";
 import { poll, type ShowProgress } from "./poll-and-print-progress.ts";
 import { readMapRestores } from "./read-ledger.ts";
@@ -103,6 +101,5 @@ function readOutcome(job: V1Job, pods: readonly V1Pod[]): Outcome | undefined {
   const { exitCode, message = "" } = containerState(pods[0], archiveContainerName)?.terminated ?? {};
   const result = exitCode === 0 ? parseStoredJson(partialRestoreResult, message) : undefined;
   if (result) return { kind: "Restored", ...result };
-  if (exitCode === 2) return { kind: "Unchanged", cause: isUnknownToImage(message) ? tooOldMessage : cause };
-  return { kind: exitCode === unchangedExitCode ? "Unchanged" : "Interrupted", cause };
+  return { kind: exitCode === 2 || exitCode === unchangedExitCode ? "Unchanged" : "Interrupted", cause };
 }

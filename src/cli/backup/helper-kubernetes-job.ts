@@ -116,9 +116,3 @@ export async function readProgressLine(session: Session, pod: V1Pod): Promise<st
   const lines = await readLog(session, pod, { container: archiveContainerName, tailLines: 5 }).catch(() => []);
   return lines.findLast((line) => line.startsWith(progressLinePrefix))?.slice(progressLinePrefix.length);
 }
-
-export const tooOldMessage = "the operator is too old for this command; upgrade it";
-
-/** Whether the archive program has rejected a command or a flag that it does not know. */
-export const isUnknownToImage = (message: string) =>
-  /command "(inventory|contents|restore-one)"|Unknown option '--/.test(message);

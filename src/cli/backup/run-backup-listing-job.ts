@@ -25,7 +25,6 @@ import { namespacedName } from "../fetch-clusters.ts";
 import {
   containerState,
   createJob,
-  isUnknownToImage,
   type JobRef,
   podStartMillis,
   readBackupCronJob,
@@ -33,7 +32,6 @@ import {
   readJob,
   readLog,
   readPodRefusal,
-  tooOldMessage,
 } from "./helper-kubernetes-job.ts";
 import { poll, type ShowProgress } from "./poll-and-print-progress.ts";
 
@@ -292,7 +290,6 @@ function unreadablePlaceError(
   cause = "the container failed",
   places: readonly RestoreSourceKind[] = [],
 ): Refused {
-  if (isUnknownToImage(cause)) return new Refused(tooOldMessage);
   const failure = `the ${place} cannot be read: ${cause.trim()}`;
   if (place === "volume") return new Refused(`${failure}. To use only a bucket, add --from=bucket`);
   return new Refused(places.includes("volume") ? `${failure}. To use only the volume, add --from=volume` : failure);

@@ -70,9 +70,7 @@ export function describeFailure(job: JetJob): string | undefined {
   const { blockedBy: [blocker] = [], rollout, jobStatus, revision } = job.status ?? {};
   const needsUser = findCondition(job, "Stalled")?.status === "True" || (blocker?.check === "JobFailed" && !rollout);
   if (!blocker || !needsUser) return undefined;
-  // Only an operator that does not know uploads starts a container to download one.
-  const isOldOperator = job.spec.jar?.upload !== undefined && /^the jar could not be fetched/i.test(blocker.observed);
-  const cause = isOldOperator ? "needs an operator as new as this plugin" : `did not become ready (${blocker.check})`;
+  const cause = `did not become ready (${blocker.check})`;
   return jobStatus === "RUNNING" ? `${cause}; revision ${revision} is running` : cause;
 }
 

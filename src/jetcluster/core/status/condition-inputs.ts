@@ -1,3 +1,4 @@
+import { joinCheckMessage } from "../../../api/common/check-message.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { ConditionType } from "../../../api/reasons/cluster-conditions.ts";
 import { currentOperation } from "../ledger/convert-legacy-operation.ts";
@@ -73,8 +74,8 @@ export function largestView(views: Views): View | undefined {
 }
 
 /** Formats a failed check as a message with what was observed, what is needed and the remedy. */
-export function explainCheck(blocker: Blocker): string {
-  return `${capitalizeSentence(blocker.observed)}. Needed: ${blocker.needed}. ${capitalizeSentence(blocker.remedy)}.`;
+export function explainCheck({ observed, needed, remedy }: Blocker): string {
+  return joinCheckMessage({ observed: capitalizeSentence(observed), needed, remedy: capitalizeSentence(remedy) });
 }
 
 /** Like `explainCheck`, but also names the operation that is on hold. */

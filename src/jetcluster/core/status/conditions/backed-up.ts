@@ -1,3 +1,4 @@
+import { joinCheckMessage } from "../../../../api/common/check-message.ts";
 import { statusLimit } from "../../../../api/common/validation-limits.ts";
 import { backupSchedule } from "../../../../api/jetcluster/backup-schedule.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
@@ -39,7 +40,8 @@ export function backedUp(assessment: Assessment): ConditionResult {
   if (!incomplete) return result;
   const { observed, remedy } = incomplete;
   if (result.status === "False") return { ...result, message: `${result.message} ${observed}. ${remedy}.` };
-  return { type, status: "False", reason: "RestoreFailed", message: `${observed}. Needed: a complete map. ${remedy}.` };
+  const message = joinCheckMessage({ observed, needed: "a complete map", remedy });
+  return { type, status: "False", reason: "RestoreFailed", message };
 }
 
 /** Reports whether a good copy exists that is as recent as the schedule promises, and the time of that copy. */

@@ -170,7 +170,6 @@ test.each([
     { volume: terminatedState(0), bucket: terminatedState(1, "ECONNREFUSED") },
     /ECONNREFUSED.*--from=volume/,
   ],
-  ["the operator's image is too old", { volume: terminatedState(2, 'command "inventory": list, show') }, /upgrade/],
   [
     "the log has no listing",
     { volume: terminatedState(0), bucket: terminatedState(0) },

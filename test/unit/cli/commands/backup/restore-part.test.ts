@@ -85,7 +85,7 @@ test("restores a job from the bucket of another cluster, without the volume", as
 
 test.each([
   ["a refusal", ends(3, "no map"), ["no map", "Nothing was changed"]],
-  ["an older image", ends(2, "Unknown option '--cluster-name'"), ["too old", "Nothing was changed"]],
+  ["a refused argument", ends(2, "Unknown option '--cluster-name'"), ["--cluster-name", "Nothing was changed"]],
   ["a pod that never starts", () => {}, ["not running", "Nothing was changed"]],
   ["a deleted Job", () => api.objects["jobs"]?.pop(), ["was deleted", "may be incomplete"]],
 ])("says what %s means for the map", async (_, finish, words) => {
