@@ -28,6 +28,7 @@ import {
   createAgain,
   deleteCluster,
   deletePods,
+  deleteWithoutTimeout,
   edit,
   isStateLost,
   isSteady,
@@ -250,6 +251,14 @@ describe("after a backup whose upload has failed", () => {
 });
 
 describe("a deletion", () => {
+  async function stoppedWithFailedUpload(): Promise<World> {
+    const world = await backedUpCluster();
+    world.bucket.refuses = true;
+    edit({ suspend: true }).act(world);
+    await until(world, (now) => isStopped(now) && now.ledger?.uploadDue?.failure !== undefined);
+    return world;
+  }
+
   test("uploads again if the pod of a long upload is killed", async () => {
     const world = await backedUpCluster();
     const stock = liveStock(world);
@@ -260,6 +269,23 @@ describe("a deletion", () => {
     world.archivePods.kill();
     await until(world, allGone);
     expect(stockIn(world.bucket.latest?.files.get(stockMap))).toEqual(stock);
+  });
+
+  test.each([
+    ["stopped", "at"],
+    ["uploadDue", "since"],
+  ] as const)("gives up in time if a clock that was ahead has written %s.%s", async (record, field) => {
+    const world = await stoppedWithFailedUpload();
+    const tomorrow = new Date(world.timeline.now + 24 * hourMillis).toISOString();
+    const ledger = JSON.stringify({ ...world.ledger, [record]: { ...world.ledger![record], [field]: tomorrow } });
+    world.api.change("person", resources.statefulSets, clusterName, ({ metadata, ...object }) => ({
+      ...object,
+      metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.ledger]: ledger } },
+    }));
+    await world.timeline.advance(3_000);
+    deleteWithoutTimeout().act(world);
+    await world.timeline.advance(120_000);
+    expect([world.cluster, world.violation]).toEqual([undefined, undefined]);
   });
 
   test("outlasts a brief outage of the bucket", async () => {

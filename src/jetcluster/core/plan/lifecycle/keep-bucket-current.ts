@@ -72,12 +72,8 @@ export function deletionAwaitsUpload(context: ClusterContext): boolean {
   const { graceful, timeoutSeconds = Number.POSITIVE_INFINITY } = cluster.spec.deletion;
   const due = dueUpload(context);
   if (!deleting || !due || !ledger?.stopped || !graceful) return false;
-  return now - deletedAndStoppedAt(context) <= timeoutSeconds * 1_000 && mayStart(context, due);
-}
-
-function deletedAndStoppedAt({ cluster, ledger }: ClusterContext): Millis {
-  const deletedAt = Date.parse(cluster.metadata.deletionTimestamp ?? "");
-  return ledger?.stopped ? Math.max(deletedAt, Date.parse(ledger.stopped.at)) : deletedAt;
+  const since = Math.max(Date.parse(cluster.metadata.deletionTimestamp ?? ""), Date.parse(ledger.stopped.at));
+  return now - since <= timeoutSeconds * 1_000 && mayStart(context, due);
 }
 
 function mayUpload(context: ClusterContext, { copy }: DueUpload): boolean {
@@ -103,7 +99,10 @@ function mayStart(context: ClusterContext, due: DueUpload): boolean {
   if (adopted || context.namespaceTerminating) return false;
   if (!mayUpload(context, due) || !passes(context, archiveVolumeExists)) return false;
   if (!context.deleting || !failure) return true;
-  return Date.parse(failure.at) < Math.max(deletedAndStoppedAt(context), Date.parse(since)) + deletionRetriesMillis;
+  // A time in the future was written by a clock that was ahead. The retries would last until it is reached.
+  const past = [since, context.ledger?.stopped?.at ?? since].map(Date.parse).filter((at) => at <= context.now);
+  const deletedAt = Date.parse(context.cluster.metadata.deletionTimestamp ?? "");
+  return Date.parse(failure.at) < Math.max(deletedAt, ...past) + deletionRetriesMillis;
 }
 
 /**
