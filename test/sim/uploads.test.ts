@@ -288,6 +288,16 @@ describe("a deletion", () => {
     expect([world.cluster, world.violation]).toEqual([undefined, undefined]);
   });
 
+  test("does not spend a short timeout on the pause after an earlier failure", async () => {
+    const world = await stoppedWithFailedUpload();
+    await world.timeline.advance(1_500);
+    world.bucket.refuses = false;
+    edit({ deletion: { timeoutSeconds: 10 } }).act(world);
+    deleteWithoutTimeout().act(world);
+    await until(world, allGone);
+    expect(world.bucket.stops).toHaveLength(1);
+  });
+
   test("outlasts a brief outage of the bucket", async () => {
     const world = await backedUpCluster();
     world.bucket.refuses = true;

@@ -107,14 +107,14 @@ function mayStart(context: ClusterContext, due: DueUpload): boolean {
 
 /**
  * The pauses grow during an outage, because a node that fails with the volume attached delays the next save. An edit of the
- * spec or a deletion ends such a pause.
+ * spec or a deletion ends a pause, because both change the generation.
  */
 function isPausing({ now, cluster, deleting }: ClusterContext, { since, failure }: DueUpload): boolean {
   if (!failure)
     return !deleting && isCopyChosen(cluster) && Math.abs(now - Date.parse(since)) <= startAfterChoiceMillis;
   const failedAt = Date.parse(failure.at);
-  if (deleting) return Math.abs(now - failedAt) <= deletionPauseMillis;
-  const pause = Math.min(Math.max((failedAt - Date.parse(since)) / 2, shortestPauseMillis), longestPauseMillis);
+  const grown = Math.min(Math.max((failedAt - Date.parse(since)) / 2, shortestPauseMillis), longestPauseMillis);
+  const pause = deleting ? deletionPauseMillis : grown;
   return failure.generation === cluster.metadata.generation && Math.abs(now - failedAt) <= pause;
 }
 
