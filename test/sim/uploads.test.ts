@@ -298,6 +298,17 @@ describe("a deletion", () => {
     expect(world.bucket.stops).toHaveLength(1);
   });
 
+  test("names the failure while it waits for the next attempt", async () => {
+    const world = await backedUpCluster();
+    world.bucket.refuses = true;
+    deleteCluster().act(world);
+    await until(world, ({ ledger }) => ledger?.uploadDue?.failure !== undefined);
+    await world.timeline.advance(6_000);
+    expect(isUploading(world)).toBe(false);
+    expect(findCondition(world.cluster!, "Ready")?.message).not.toContain("is being uploaded");
+    expect(world.lastStep).toMatchObject({ for: { observed: naming(world.ledger!.uploadDue!.failure!.says) } });
+  });
+
   test("outlasts a brief outage of the bucket", async () => {
     const world = await backedUpCluster();
     world.bucket.refuses = true;

@@ -46,6 +46,16 @@ export function uploadWhileStopped(context: LedgerContext): Step | undefined {
   if (!context.ledger.stopped) return undefined;
   const step = startUpload(context);
   if (step || !deletionAwaitsUpload(context)) return step;
+  const failure = dueUpload(context)?.failure;
+  if (failure && !isUpload(context.archive?.work)) {
+    return waitFor({
+      check: "Archiving",
+      observed: `the upload of the saved state to the bucket has failed: ${failure.says}`,
+      needed: "another attempt to upload it",
+      remedy:
+        "remove the cause: the operator retries for about a minute, and then deletes the JetCluster but keeps the PVC",
+    });
+  }
   return waitFor({
     check: "Archiving",
     observed: "the saved state is being uploaded to the bucket",
