@@ -277,12 +277,14 @@ describe("a deletion", () => {
   ] as const)("gives up in time if a clock that was ahead has written %s.%s", async (record, field) => {
     const world = await stoppedWithFailedUpload();
     const tomorrow = new Date(world.timeline.now + 24 * hourMillis).toISOString();
-    const ledger = JSON.stringify({ ...world.ledger, [record]: { ...world.ledger![record], [field]: tomorrow } });
+    const stored = JSON.parse(world.statefulSet!.metadata.annotations![annotation.ledger]!);
+    const ledger = JSON.stringify({ ...stored, [record]: { ...stored[record], [field]: tomorrow } });
     world.api.change("person", resources.statefulSets, clusterName, ({ metadata, ...object }) => ({
       ...object,
       metadata: { ...metadata, annotations: { ...metadata.annotations, [annotation.ledger]: ledger } },
     }));
     await world.timeline.advance(3_000);
+    expect(world.ledger?.[record]).toMatchObject({ [field]: tomorrow });
     deleteWithoutTimeout().act(world);
     await world.timeline.advance(120_000);
     expect([world.cluster, world.violation]).toEqual([undefined, undefined]);
