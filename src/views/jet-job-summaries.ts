@@ -57,9 +57,10 @@ export function summarizeFlow({ flow }: JetJobStatus = {}): string | undefined {
 }
 
 /** Only a running job can ask the brokers, so the lag of a suspended one is the time since it has saved its position. */
-export function summarizeSuspendedLag({ phase, flow, lastSnapshot }: JetJobStatus = {}) {
-  if (phase !== "Suspended" || !flow?.lastKafkaLag || !lastSnapshot) return undefined;
-  const records = totalLag(flow.lastKafkaLag);
+export function summarizeSuspendedLag({ phase, flow, kafkaRetention, lastSnapshot }: JetJobStatus = {}) {
+  const readsKafka = (flow?.lastKafkaLag ?? kafkaRetention) !== undefined;
+  if (phase !== "Suspended" || !readsKafka || !lastSnapshot) return undefined;
+  const records = totalLag(flow?.lastKafkaLag);
   return { since: lastSnapshot.completedAt, earlier: records ? formatCount(records, "record") : undefined };
 }
 
