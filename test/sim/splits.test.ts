@@ -31,6 +31,7 @@ import {
   isSplit,
   isSteady,
   isStopped,
+  removeLedger,
   split,
   submit,
 } from "./user-actions.ts";
@@ -326,6 +327,50 @@ describe("members that suspect each other", () => {
     edit(change).act(world);
     await until(world, hasFinished(kind));
     expect(world.ledger?.splits).toBeUndefined();
+  });
+});
+
+describe("a job that the operator has suspended in a split is resumed", () => {
+  /** Each member has all partitions, so the job survives on every side. */
+  async function clusterWithTwoBackups(): Promise<World> {
+    const world = new World({ seed: firstSeed, spec: { replicas: 3, backupCount: 2 }, faults: noFaults, invariants });
+    world.startOperator();
+    await until(world, isSteady);
+    await world.timeline.advance(60_000);
+    return world;
+  }
+
+  async function runJobAndSplit(world: World): Promise<void> {
+    submit("counts", { protected: false }).act(world);
+    await until(world, allJobsRun);
+    await world.timeline.advance(20_000);
+    split([[0], [1], [2]]).act(world);
+    await until(world, isSplit);
+    world.network.hearAll();
+    await until(world, ({ ledger }) => ledger?.jobs?.waiting[0]?.snapshots.length === 3);
+    await world.timeline.advance(10_000);
+  }
+
+  test("although the ledger is removed meanwhile", async () => {
+    const world = await clusterWithTwoBackups();
+    await runJobAndSplit(world);
+    removeLedger().act(world);
+    heal().act(world);
+    await until(world, (now) => isSteady(now) && allJobsRun(now));
+    expect(world.engine.largest?.jobs.all()).toMatchObject([{ status: "RUNNING" }]);
+  });
+
+  test("although the loss of all earlier members is recorded only afterwards", async () => {
+    const world = await clusterWithTwoBackups();
+    world.network.silence("*");
+    backupActions.crashAll().act(world);
+    await world.timeline.advance(120_000);
+    await runJobAndSplit(world);
+    heal().act(world);
+    await until(world, ({ ledger }) => ledger?.stateLost !== undefined);
+    await acknowledge(world);
+    await until(world, allJobsRun);
+    expect(world.engine.largest?.jobs.all()).toMatchObject([{ status: "RUNNING" }]);
   });
 });
 

@@ -45,7 +45,7 @@ const claimRecordSchema = z.object({
    * suspended.
    */
   suspended: z.array(suspendedJobSchema).optional(),
-  /** The jobs that were stopped with the cluster and that the engine does not restart automatically. */
+  /** The jobs that were suspended by a stop or on the smaller side of a split, and that the engine does not restart automatically. */
   waiting: z.array(waitingJobSchema).optional(),
 });
 
@@ -56,7 +56,7 @@ export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord 
   const { uid, epoch, version, quorumBase, formedSize, clusterId } = ledger;
   const { archive: saved, jobs, unsaved: lost } = ledger;
   const suspended = suspendedJobs(ledger);
-  const waiting = jobs?.waiting.filter(({ by }) => by === "Stop") ?? [];
+  const waiting = jobs?.waiting.filter(({ by }) => by !== "MemberLoss") ?? [];
   // The missing cluster ID is enough to show a total loss.
   const loss = totalLoss(ledger) && !ledger.loss?.lastGood ? undefined : withLossInherited(ledger).loss;
   return toStoredLoss({

@@ -50,7 +50,7 @@ export interface RecoveredState {
   readonly stopped: boolean;
   /** The jobs that the operator suspended and must resume. */
   readonly suspended: readonly SuspendedJob[];
-  /** The jobs that were stopped with the cluster and that the engine does not restart automatically. */
+  /** The jobs that wait to be resumed, as the stamp has them. */
   readonly waiting: readonly WaitingJob[];
   /** The lost jobs that the user has not acknowledged. */
   readonly vanished?: LedgerJobRecords["vanished"];

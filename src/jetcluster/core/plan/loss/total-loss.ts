@@ -2,7 +2,7 @@ import { keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-
 import { recordLossAcknowledged, recordTotalLoss } from "../../ledger/loss-transitions.ts";
 import { type ClusterIdentity, recordClusterIdentity } from "../../ledger/transitions.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
-import { nameAndId } from "../../model/jobs/job-status-queries.ts";
+import { jobById, nameAndId } from "../../model/jobs/job-status-queries.ts";
 import { hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
 import { observationTime } from "../../model/observation.ts";
@@ -44,8 +44,11 @@ export function detectTotalLoss(context: LedgerContext): Step | undefined {
   if (blocker) return waitOrBlocked(blocker);
   if (clusterId === ledger.clusterId) return recordIdentity(context, now);
   const loss = { ...now, jobs: lastReportedJobs(context) };
+  // During a split, the operator may already have suspended jobs that were submitted to the new members.
+  const waiting = ledger.jobs?.waiting.filter(({ id }) => jobById(context, id)) ?? [];
   const next = {
     ...recordTotalLoss(ledger, loss, observationTime(context)),
+    ...(waiting.length > 0 && { jobs: { waiting, vanished: [] } }),
     ...consumeEarlierAcceptance(context),
   };
   return planEffect(
