@@ -21,15 +21,10 @@ test.each([
   "StatefulSet orphaned, status cleared",
   "StatefulSet deleted, the loss acknowledged",
   "archive: deleted and recreated",
+  "bucket: a new cluster of another size",
 ])("the members have the default resources after: %s", async (name) => {
   const status = await run(name);
   const resources = { requests: { memory: "2Gi", cpu: "100m" }, limits: { memory: "2Gi" } };
   expect(status?.inEffect?.resources).toEqual(resources);
   expect(status?.pendingTemplate).toBeUndefined();
-});
-
-test("a cluster that is restored from a bucket gets no default resources", async () => {
-  const status = await run("bucket: a new cluster of another size");
-  expect(status?.readyMembers).toBeGreaterThan(0);
-  expect(status?.inEffect?.resources).toBeUndefined();
 });

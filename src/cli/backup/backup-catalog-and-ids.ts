@@ -72,7 +72,8 @@ export function resolveId(catalog: readonly CatalogEntry[], id: string): Restore
     throw new Refused(
       `"${id}" was not found; ${catalog.length > 0 ? `available IDs: ${formatIds(catalog)}` : "there are no backups or archives"}`,
     );
-  if (matches.length > 1) throw new Refused(`"${id}" is ambiguous; use one of ${formatIds(matches)}`);
+  const dated = matches.map(({ shortId, content }) => (content ? `${shortId} of ${content.time}` : shortId));
+  if (matches.length > 1) throw new Refused(`"${id}" is ambiguous; use one of ${dated.join(", ")}`);
   const verified = entry.copies.filter(({ state }) => state === "verified");
   const copy = verified.find(({ place }) => place === "volume") ?? verified[0];
   if (!copy?.content) {

@@ -51,7 +51,10 @@ function stopPatch({ metadata, spec }: JetCluster): JsonPatchOperation[] {
 
 function lossNotice(cluster: JetCluster): string[] {
   const ready = findCondition(cluster, "LosslessReady");
-  return ready?.status === "False" ? [`Some state may be lost: ${ready.message}`] : [];
+  if (ready?.status !== "False") return [];
+  return [
+    `${ready.reason === "ArchivePodRefused" ? "The stop will wait" : "Some state may be lost"}: ${ready.message}`,
+  ];
 }
 
 function notKeptNotice({ status }: JetCluster): string[] {

@@ -18,7 +18,7 @@ export function chooseDownload(place: string, copies: readonly BucketCopy[], nam
   if (latest && rival) {
     const problem =
       `two copies qualify: ${describeWithSize(latest)}, and ${describeWithSize(rival)}; ` +
-      "only you know which JetCluster was a test, so give the ID of the wanted copy in --name";
+      "only you know which state you want, so recover again with the ID of that copy in --name";
     throw new ArchiveError(place, problem);
   }
   const chosen = latest ?? newestComplete(place, copies);

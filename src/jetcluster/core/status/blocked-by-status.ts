@@ -50,12 +50,17 @@ function withHeldPodsNotice({ context, ledger, blockers }: Assessment): readonly
 }
 
 /** Anything can hold a deletion up for good, so the ways out are shown throughout. */
-function deletionNotice({ cluster, deleting, namespaceTerminating }: ClusterContext): Blocker[] {
+function deletionNotice({ cluster, ledger, deleting, namespaceTerminating }: ClusterContext): Blocker[] {
   const { metadata, spec } = cluster;
   const isAwaited = deleting && metadata.finalizers?.includes(finalizer) && !namespaceTerminating;
   if (!isAwaited || !spec.deletion.graceful || spec.deletion.timeoutSeconds !== undefined) return [];
   const limit = patchCommand(metadata, { deletion: { timeoutSeconds: 600 } });
   const skip = patchCommand(metadata, { deletion: { graceful: false } });
+  if (ledger?.stopped?.lossless) {
+    const remedy = `wait, and resolve what holds it up; or, to delete the cluster without any upload: ${skip}`;
+    const observed = "the state is saved, and the deletion waits for its last steps";
+    return [{ check: "DeletionWaits", observed, needed: "the end of those steps", remedy }];
+  }
   return [
     {
       check: "DeletionWaits",

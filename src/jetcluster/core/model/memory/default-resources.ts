@@ -1,11 +1,13 @@
 /**
  * The resources of members whose spec sets none. They cannot be defaults of the CRD, which would restart every existing
- * cluster with a smaller heap. They are chosen once, when a cluster starts empty, and recorded in the ledger.
+ * cluster with a smaller heap. They are chosen once, when a cluster is created, and recorded in the ledger.
  */
 
 import type { MemberResources } from "../../../../api/jetcluster/in-effect-status.ts";
 import type { JetCluster, JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
+import { heapBytesPerEntry } from "../../../../hazelcast/heap-capacity.ts";
 import { engineOverrides, podOverrides } from "../../desired/pod/user-pod-template-overrides.ts";
+import type { Archive } from "../../ledger/archive-record-schema.ts";
 import type { DefaultResources } from "../../ledger/ledger.ts";
 import type { StatefulSetFacts } from "../child-object-facts.ts";
 import { observedLedger } from "../observed-ledger.ts";
@@ -13,7 +15,8 @@ import { observedLedger } from "../observed-ledger.ts";
 export type ResourceName = keyof DefaultResources;
 export const resourceNames: readonly ResourceName[] = ["memory", "cpu"];
 
-const defaults = { memory: "2Gi", cpu: "100m" } as const;
+const defaultMemoryGibibytes = 2;
+const defaults = { memory: `${defaultMemoryGibibytes}Gi`, cpu: "100m" } as const;
 
 /** The schema rejects the options for the maximum heap, but these can exceed a limit too. */
 const memoryOption = /^-(Xms|XX:(MinHeap|InitialHeap|MaxDirectMemory)Size=)/;
@@ -26,7 +29,7 @@ export function isSetInSpec(spec: JetClusterSpec, name: ResourceName): boolean {
 }
 
 /**
- * Chooses the defaults of a cluster that starts empty.
+ * Chooses the defaults of a cluster that starts empty or from a small copy.
  * @param limited the resources for which the namespace has a LimitRange
  */
 export function chooseDefaultResources(spec: JetClusterSpec, limited: readonly ResourceName[]): DefaultResources {
@@ -37,6 +40,15 @@ export function chooseDefaultResources(spec: JetClusterSpec, limited: readonly R
     ...(isOpen("memory") && !mayHaveOwnHeap && { memory: defaults.memory }),
     ...(isOpen("cpu") && { cpu: defaults.cpu }),
   };
+}
+
+/**
+ * A copy says nothing about indexes, the working state of jobs or the members that held it, so it counts as small only if
+ * all of it takes a third of one default heap.
+ */
+export function isSmallCopy({ jvm }: JetClusterSpec, { bytes, entries, journalHeapBytes = 0 }: Archive): boolean {
+  const heapBytes = (defaultMemoryGibibytes * 2 ** 30 * jvm.heapPercent) / 100;
+  return bytes + entries * heapBytesPerEntry + journalHeapBytes <= heapBytes / 3;
 }
 
 /** Recovers the record from the members' resources. Taking the user's equal values for defaults changes no pod. */

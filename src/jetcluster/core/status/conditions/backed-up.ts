@@ -189,7 +189,7 @@ export function describeBucketBehind(assessment: Assessment): string | undefined
   if (uploadElsewhere(assessment))
     return ` ${bucketBehindPhrase} ${noKnownCopy}, because the last one is outside spec.backup.to, in ${location}. ${backUpNowAdvice(assessment)}`;
   if (cluster.spec.backup?.to && isPassedOver(ledger))
-    return ` ${bucketBehindPhrase} the state of ${at}, until this cluster makes a backup.`;
+    return ` ${bucketBehindPhrase} the state of ${at} or ask for a name, until this cluster makes a backup.`;
   if (!returnsOtherCopy(assessment)) return undefined;
   const advice = ledger?.loss ? "" : ` ${backUpNowAdvice(assessment)}`;
   return ` ${bucketBehindPhrase} ${at === undefined ? noKnownCopy : `the state of ${at}`}.${advice}`;

@@ -1,9 +1,14 @@
 import { describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
 import type { DefaultResources } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { openLedger } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
+import { clusterContext } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
 import { withDefaultResources } from "../../../../../../src/jetcluster/core/model/memory/default-resources.ts";
 import type { Observation } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
+import { withDefaultResourcesRecorded } from "../../../../../../src/jetcluster/core/plan/scaling/record-default-resources.ts";
+import { planEffect } from "../../../../../../src/jetcluster/core/plan/step/build-effect-step.ts";
+import { savedArchive } from "../../archive-fixture.ts";
 import { type Case, observe } from "../../observation-fixture.ts";
 
 const both = { memory: "2Gi", cpu: "100m" };
@@ -33,6 +38,25 @@ describe("a cluster that starts empty", () => {
 
   test("leaves a resource to the LimitRange that names it", () => {
     expect(recorded({}, { limitedResources: ["memory"] })).toEqual({ cpu: "100m" });
+  });
+});
+
+test.each([
+  [{ bytes: 300e6, entries: 1e6 }, both],
+  [{ bytes: 500e6, entries: 1 }, undefined],
+  [{ bytes: 40e6, entries: 4e6 }, undefined],
+  [{ bytes: 1, entries: 1, journalHeapBytes: 500e6 }, undefined],
+])("a cluster that starts from a copy with %j gets %j", (size, expected) => {
+  const ledger = {
+    ...openLedger({ uid: "u", at: savedArchive.at, version: "5.7.0", size: 3 }),
+    archive: { ...savedArchive, ...size },
+  };
+  const create = withDefaultResourcesRecorded((context) =>
+    planEffect(context, { kind: "CreateStatefulSet", replicas: 0, ledger }, ""),
+  );
+  expect(create(clusterContext(observe({})))).toHaveProperty("effect.ledger", {
+    ...ledger,
+    defaultResources: expected,
   });
 });
 
