@@ -59,10 +59,18 @@ async function crashAndDeleteAt(write: number): Promise<World> {
 }
 
 test("a job continues with its state from the archive of a deletion at any write of an upgrade", async () => {
-  const { base } = await runJobSchedule(story("upgrade", "Ready", [backUp, upgradeAfterBackup], spec), options);
+  let writesBeforeRecovery = 0;
+  const countWrites: JobAction = {
+    ...recover,
+    act(world) {
+      writesBeforeRecovery = world.base.writes;
+    },
+  };
+  const acts = [backUp, upgradeAfterBackup, countWrites];
+  const { base } = await runJobSchedule(story("upgrade", "Ready", acts, spec), options);
   await expectLaneToPass(new Counters(), "deletions in an upgrade", async () => {
     const tally = new Tally();
-    for (let write = base.writesBeforeActs; write < base.writes && !tally.full; write += isFullRun ? 1 : 4)
+    for (let write = base.writesBeforeActs; write < writesBeforeRecovery && !tally.full; write += isFullRun ? 1 : 4)
       tally.add(await crashAndDeleteAt(write), { name: "recovery" }, firstSeed, noFaults, `write ${write}`);
     return tally;
   });

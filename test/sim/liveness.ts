@@ -132,7 +132,10 @@ function isKeptInactiveByUser({ engine, stateIsPersons }: World): boolean {
  */
 function isBlockedAndUnschedulable(world: World, isBlocked: boolean): boolean {
   const { kind = "Grow" } = world.ledger?.operation ?? {};
-  return isBlocked && (kind === "Grow" || isBlockedMidOperation(world)) && world.kubelet.noRoomFor !== undefined;
+  // A hanging job keeps the members that it needs, and the simulated user deletes no pod while another one is missing.
+  const keepsMembersForJob = kind === "Shrink" && currentJobs(world).some(({ status }) => status === "COMPLETING");
+  const isHeldUp = keepsMembersForJob || (isBlocked && (kind === "Grow" || isBlockedMidOperation(world)));
+  return isHeldUp && world.kubelet.noRoomFor !== undefined;
 }
 
 function membersCannotRejoin(world: World): boolean {
@@ -261,7 +264,7 @@ function isLeftToUser({ ledger, cluster, engine }: World, job: Job): boolean {
   const tooFew = (engine.largest?.members.length ?? 0) < needed;
   const { snapshot } = job;
   const unclear = !waiting.snapshots.includes(snapshot ? `${snapshot.id}@${snapshot.startedAt}` : "none");
-  return unclear || cluster?.spec.jobs.resume === "Manual" || tooFew;
+  return unclear || cluster?.spec.jobs.resume === "Manual" || tooFew || ledger?.stateLost !== undefined;
 }
 
 /** Checks that a job whose record is lost is reported to the user, provided that the status ever listed it. */

@@ -8,7 +8,11 @@ import type { EngineJobs, PooledJobsClient } from "../../src/engine/jobs/client.
 import type { MarkerClient } from "../../src/engine/maps/partition-markers.ts";
 import type { SplitReportReader } from "../../src/engine/read-split-report.ts";
 import type { EngineRest } from "../../src/engine/rest/client.ts";
-import { type Children, withResumePrecondition } from "../../src/jetcluster/controller/apply/apply-child-objects.ts";
+import {
+  type Children,
+  withResumePrecondition,
+  withVersionOf,
+} from "../../src/jetcluster/controller/apply/apply-child-objects.ts";
 import { ensurePvcs } from "../../src/jetcluster/controller/apply/reconcile-pvcs.ts";
 import { newDriftCache, revertManualChanges } from "../../src/jetcluster/controller/apply/revert-stateful-set-drift.ts";
 import { createJetClusterController, type JetClusterController } from "../../src/jetcluster/controller/controller.ts";
@@ -348,7 +352,7 @@ function createSimChildren(client: KubeClient, caches: Caches): Children {
         // An imported child has no owner, and is recognized by these labels.
         const labels = { [label.managedBy]: managedBy, [label.cluster]: cluster };
         const desired = { metadata: { name, labels, ownerReferences: [owner] }, spec } as V1CronJob;
-        const body = cached && resource === resources.cronJobs ? withResumePrecondition(desired, cached) : desired;
+        const body = cached ? withPrecondition(resource, desired, cached) : desired;
         const ref = { resource, namespace, name };
         const done = await writes.attempt({ object: `${resource.kind}/${name}` }, () =>
           client.apply<KubeObject>(ref, body, { fieldManager: "jet-operator", force: true }),
@@ -363,4 +367,9 @@ function createSimChildren(client: KubeClient, caches: Caches): Children {
       return { written, deleted: [], taken: [], reverted: reverted?.fields ?? [] };
     },
   };
+}
+
+function withPrecondition(resource: Resource, desired: V1CronJob, cached: KubeObject): V1CronJob | KubeObject {
+  if (resource === resources.cronJobs) return withResumePrecondition(desired, cached);
+  return sameJson(desired.spec, { selector: "open" }) ? withVersionOf(cached, desired) : desired;
 }

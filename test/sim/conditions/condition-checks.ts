@@ -1,5 +1,6 @@
 import { resources } from "../../../src/kube/resource-types.ts";
 import { isArchivePod } from "../model/archive-pods.ts";
+import { copiedAt } from "../model/bucket.ts";
 import type { PartitionLoss } from "../model/engine.ts";
 import type { Job } from "../model/jobs.ts";
 import { isInCluster } from "../model/member.ts";
@@ -123,13 +124,17 @@ function volumeOutOfReach({ api, archivePods }: World): string | undefined {
   return waits ? "no node can mount the archive's volume" : undefined;
 }
 
-/** The schedule is every minute. A backup may run for one more, and be two minutes late. */
-function withoutRecentBackup({ archiveTruth, timeline }: World): string | undefined {
+/** A schedule is every minute, and the default every hour. A backup may run for one more minute, and be two minutes late. */
+function withoutRecentBackup({ archiveTruth, cluster, timeline }: World): string | undefined {
   // Until a start has ended, the archive of the stop has all the state.
   if (archiveTruth.stopped && !archiveTruth.released) return undefined;
-  const good = archiveTruth.volume?.backups.generations.filter(({ verified }) => verified) ?? [];
-  const isRecent = good.some(({ manifest }) => timeline.now - Date.parse(manifest?.live?.since ?? "") < 240_000);
-  return isRecent ? undefined : "the volume has no backup of the last four minutes";
+  const { volume } = archiveTruth;
+  const good = [...(volume?.backups.generations ?? []), ...(volume?.generations ?? [])].filter(
+    ({ verified }) => verified,
+  );
+  const minutes = (cluster?.spec.backup?.schedule ? 1 : 60) + 3;
+  const isRecent = good.some((copy) => timeline.now - copiedAt(copy) < minutes * 60_000);
+  return isRecent ? undefined : `the volume has no copy of the last ${minutes} minutes`;
 }
 
 function lostPartition({ engine, ledger, statefulSet, archiveTruth }: World): string | undefined {

@@ -23,7 +23,7 @@ import {
   nonDisruptiveChildren,
   templateChildren,
 } from "../../core/desired/list-child-objects.ts";
-import { withLiveIpFamilies } from "../../core/desired/services.ts";
+import { admitsClients, withLiveIpFamilies } from "../../core/desired/services.ts";
 import { statefulSet } from "../../core/desired/stateful-set.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { belongsTo } from "../../core/model/pods/belongs-to-jetcluster.ts";
@@ -148,14 +148,16 @@ function findChild({ caches, context }: EnsureContext, resource: Child["resource
 }
 
 function applyChild(work: EnsureContext, { resource, object, ownedWhole }: Child): Promise<ChildOutcome> {
-  const keepIpFamilies = (live: object) =>
-    withLiveIpFamilies((live as V1Service).spec, object as V1Service) as object as KubeObject;
+  const adaptService = (live: KubeObject) => {
+    const service = withLiveIpFamilies((live as V1Service).spec, object as V1Service);
+    return admitsClients(service) ? withVersionOf(live, service) : (service as object as KubeObject);
+  };
   const found = findChild(work, resource, object.metadata?.name ?? "");
   const outcome = ensureChild(work, {
     ...found,
     desired: object as object as KubeObject,
     ownedWhole,
-    ...(resource === "services" && { adaptTo: keepIpFamilies }),
+    ...(resource === "services" && { adaptTo: adaptService }),
     ...(resource === "cronJobs" && {
       adaptTo: (live: KubeObject) => withResumePrecondition(object as V1CronJob, live),
     }),
@@ -166,10 +168,17 @@ function applyChild(work: EnsureContext, { resource, object, ownedWhole }: Child
   }));
 }
 
-/** A delayed request must not resume backups that a later one has paused. Pausing them is always safe. */
-export function withResumePrecondition(cronJob: V1CronJob, { metadata: { resourceVersion } }: KubeObject): KubeObject {
-  const metadata = { ...cronJob.metadata, ...(!cronJob.spec?.suspend && { resourceVersion }) };
-  return { ...cronJob, metadata } as object as KubeObject;
+/** Pausing backups is always safe. */
+export function withResumePrecondition(cronJob: V1CronJob, live: KubeObject): KubeObject {
+  return cronJob.spec?.suspend ? (cronJob as object as KubeObject) : withVersionOf(live, cronJob);
+}
+
+/** A delayed request must not admit the clients or resume the backups that a later one has stopped. */
+export function withVersionOf(
+  { metadata: { resourceVersion } }: KubeObject,
+  desired: V1CronJob | V1Service,
+): KubeObject {
+  return { ...desired, metadata: { ...desired.metadata, resourceVersion } } as object as KubeObject;
 }
 
 /**

@@ -81,9 +81,10 @@ export function restartsCleanly(job: JobFacts | undefined): boolean {
   return job?.keepsState === true && !job.snapshotDelay;
 }
 
-/** Whether the job is hanging, and has its quorum for a restart after a scale-down by one member. */
+/** Whether the job is hanging, and has its quorum for a restart after one more member has left. A pod that cannot run is no member. */
 function survivesHanging(context: ClusterContext, job: JobFacts): boolean {
-  return isHanging(context, job) && (job.quorum ?? 0) < context.replicas;
+  const members = Math.min(context.replicas, context.views.views[0]?.members.length ?? 0);
+  return isHanging(context, job) && (job.quorum ?? 0) < members;
 }
 
 /**

@@ -1,4 +1,4 @@
-import type { V1CronJob } from "@kubernetes/client-node";
+import type { V1CronJob, V1Service } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
 import { mapStoresFromSpec } from "../../../../../src/api/jetcluster/maps/detect-map-stores.ts";
 import { createChildren } from "../../../../../src/jetcluster/controller/apply/apply-child-objects.ts";
@@ -58,6 +58,17 @@ test("applies a temporary change of the desired state, and reverts it afterward"
   for (const disruptionsAllowed of [7, desiredContext().disruptionsAllowed]) {
     expect((await ensure({ disruptionsAllowed })).written).toEqual(["PodDisruptionBudget"]);
   }
+});
+
+test("admits clients only to the version of the Service that it has seen, but blocks them in any", async () => {
+  const { cached, ensure, name } = await setUpInSync();
+  const versionAfter = async (clientAccess: DesiredContext["clientAccess"]) => {
+    const live = cached.get(`Service/${name}`) as V1Service;
+    cached.set(`Service/${name}`, { ...live, metadata: { ...live.metadata, resourceVersion: "7" } });
+    await ensure({ clientAccess });
+    return (cached.get(`Service/${name}`) as V1Service).metadata?.resourceVersion;
+  };
+  expect([await versionAfter("closed"), await versionAfter("open")]).toEqual([undefined, "7"]);
 });
 
 test("repairs a child that was edited or deleted", async () => {

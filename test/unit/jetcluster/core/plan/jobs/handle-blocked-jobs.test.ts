@@ -37,6 +37,27 @@ test.each<[string, Partial<JobFacts>, RegExp]>([
   expect(summarizeStep(planAfter(change))).toMatch(expected);
 });
 
+test.each([
+  [[0, 1, 2, 3, 4], "effect"],
+  [[0, 1, 2, 4], "wait"],
+])("with the members %j and a hanging job that needs four, a scale-down plans: %s", (members, kind) => {
+  const spec = { replicas: 3, jobs: { quorumRefresh: "Automatic" } } as const;
+  const job = { id: "a", protected: true, quorum: 4, snapshot, ...hanging } as JobFacts;
+  const at = "2026-01-01T00:00:00Z";
+  const unschedulable = {
+    ready: false,
+    address: undefined,
+    startedAt: undefined,
+    waitingReason: "Unschedulable",
+    createdAt: 0,
+  };
+  const ledger = formedLedger(5, {
+    changing: { since: at, at, replicas: 5, to: 3, suspended: [{ id: "a", refresh: true }] },
+  });
+  const pod = members.includes(3) ? {} : { 3: unschedulable };
+  expect(plan(observe({ size: 5, spec, ledger, jobs: [job], pod, subclusters: [members] })).kind).toBe(kind);
+});
+
 test("ends a withdrawn scale-down, and remembers to resume the hanging job", () => {
   const step = planAfter(hanging, "5.7.0", 3);
   expect(summarizeStep(step)).toMatch(/^WriteLedger rest 3/);
