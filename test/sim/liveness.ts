@@ -115,7 +115,7 @@ function retriesLostArchive(world: World): boolean {
  * status settles only later.
  */
 function waitsForever(world: World): boolean {
-  return waitsForLostVolume(world) || isKeptInactiveByUser(world);
+  return waitsForLostVolume(world) || isKeptInactiveByUser(world) || keepsMembersForHangingJob(world);
 }
 
 /**
@@ -132,10 +132,14 @@ function isKeptInactiveByUser({ engine, stateIsPersons }: World): boolean {
  */
 function isBlockedAndUnschedulable(world: World, isBlocked: boolean): boolean {
   const { kind = "Grow" } = world.ledger?.operation ?? {};
-  // A hanging job keeps the members that it needs, and the simulated user deletes no pod while another one is missing.
-  const keepsMembersForJob = kind === "Shrink" && currentJobs(world).some(({ status }) => status === "COMPLETING");
-  const isHeldUp = keepsMembersForJob || (isBlocked && (kind === "Grow" || isBlockedMidOperation(world)));
-  return isHeldUp && world.kubelet.noRoomFor !== undefined;
+  const isHeldUp = isBlocked && (kind === "Grow" || isBlockedMidOperation(world));
+  return (isHeldUp && world.kubelet.noRoomFor !== undefined) || keepsMembersForHangingJob(world);
+}
+
+/** The status advises the deletion of a pod, which the simulated user refuses while another one cannot run. */
+function keepsMembersForHangingJob({ ledger, lastStep, kubelet }: World): boolean {
+  const waitsForJob = lastStep?.kind === "wait" && lastStep.for.check === "JobMoving";
+  return waitsForJob && ledger?.operation?.kind === "Shrink" && kubelet.noRoomFor !== undefined;
 }
 
 function membersCannotRejoin(world: World): boolean {
