@@ -115,8 +115,6 @@ const restoreIsComplete: Invariant = {
     const subcluster = world.engine.largest;
     if (specReplicas(world.statefulSet) === 0 || !subcluster) return "clients are admitted although no member runs";
     if (subcluster.clusterId === stopped.clusterId) return undefined;
-    // A start whose jobs stay on hold ends with the report of such a loss, and leaves the next restore to the user.
-    if (world.ledger?.jobsOnHold && world.ledger.partLost && world.engine.losses.length > 0) return undefined;
     const lacking = world.archiveTruth.lackingIn(subcluster);
     return lacking.length > 0 ? `clients let in without ${lacking.join(", ")}` : undefined;
   },

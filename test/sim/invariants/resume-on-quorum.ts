@@ -38,7 +38,9 @@ export const resumeOnQuorum: Invariant = {
     const { spec, metadata } = world.cluster ?? {};
     const isReleased = metadata?.annotations?.[annotation.accept]?.includes("resume-jobs");
     const isOnHold = spec?.restoreFrom?.suspendJobs || spec?.restoreFrom?.cluster;
-    if (isOnHold && !isReleased) return `${job.id} resumed although it was to stay suspended`;
+    // An aborted stop resumes only the jobs that it has found running, such as those that the user has submitted again.
+    if (isOnHold && !isReleased && operation?.kind !== "Stop")
+      return `${job.id} resumed although it was to stay suspended`;
     const violation =
       operation || (isReleased && world.ledger?.jobsOnHold) ? undefined : checkResumeAfterLoss(world, job);
     if (violation) return violation;

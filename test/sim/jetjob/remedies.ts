@@ -46,7 +46,12 @@ function followJobRemedy(world: JobWorld, { metadata: { name, generation }, spec
   // The stable revision has run before, so the user expects its preparation to succeed.
   if (blocker.check === "PreparationFailed" && status?.rollout?.kind === "Rollback") return;
   // The operator retries these without end, so the JetJob comes to rest only with another program.
-  if (isBroken && ["PreparationFailed", "SubmissionFailed", "JobFailed"].includes(blocker.check)) {
+  // A start without state that is rolled back to a damaged snapshot needs another program too.
+  const hasFailedWithoutState = blocker.check === "SnapshotDamaged" && spec.startFrom?.empty;
+  if (
+    isBroken &&
+    (hasFailedWithoutState || ["PreparationFailed", "SubmissionFailed", "JobFailed"].includes(blocker.check))
+  ) {
     perform(world, upgrade(name, "healthy", { dropStateOf: ["total"] }));
     return;
   }

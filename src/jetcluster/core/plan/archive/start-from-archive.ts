@@ -22,6 +22,7 @@ import { archivedJobs } from "../../model/archive/build-archive-record.ts";
 import { type ArchiveAttempt, findArchiveJob } from "../../model/archive/find-archive-job.ts";
 import { startsFromLastStop } from "../../model/archive/newer-copy-search.ts";
 import type { ClusterContext, LedgerContext } from "../../model/cluster-context.ts";
+import type { JobFacts } from "../../model/jobs/engine-job-facts.ts";
 import { jobById, nameAndId, unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
 import { isResumeLeftToJetJob } from "../../model/jobs/managed-jobs.ts";
 import { currentIdentity } from "../../model/membership/current-cluster-identity.ts";
@@ -128,7 +129,8 @@ export function continueRestore(context: LedgerContext, operation: StartOperatio
     case "Loaded":
       return beginResumingJobs(context, operation, archive);
     case "Releasing":
-      if (haveMembersChanged(context) && noJobResumedYet(context, operation)) return restoreIntoMembers(context);
+      if (haveMembersChanged(context) && noJobResumedYet(context, operation, archive))
+        return restoreIntoMembers(context);
       if (isAnotherCluster(context)) return recordLossAfterRestore(context, archive);
       return resumeNextJob(context) ?? finishRestore(context, operation, archive);
   }
@@ -159,13 +161,15 @@ function haveMembersChanged(context: LedgerContext): boolean {
  * checking the first one is enough. A suspended job without auto-scaling may have been resumed already, because the
  * engine suspends such a job again when members are lost.
  */
-function noJobResumedYet(context: LedgerContext, { jobs = [] }: StartOperation): boolean {
+function noJobResumedYet(context: LedgerContext, { jobs = [] }: StartOperation, archive: Archive): boolean {
   // JetJobs can keep jobs out of that order, and their specs may have changed since, so then every job is checked.
   const isResumed = ({ id }: { id: string }) => (jobById(context, id)?.status ?? "SUSPENDED") !== "SUSPENDED";
   if (context.cluster.spec.jobs.allowJetJobs && jobs.some(isResumed)) return false;
   const first = jobs.find(({ id }) => !isResumeLeftToJetJob(context, id)) ?? jobs[0];
   // A job that was submitted in the meantime prevents a restore, and it may already have used the maps.
-  if (!first) return unfinishedJobs(context).length === 0;
+  const isAsRestored = ({ id, status }: JobFacts) =>
+    status === "SUSPENDED" && archive.jobs.some((job) => job.id === id);
+  if (!first) return unfinishedJobs(context).every(isAsRestored);
   const facts = jobById(context, first.id);
   // The first job's record was lost with members. The restored state of the other jobs may be lost too, and none of
   // them was resumed before the first.

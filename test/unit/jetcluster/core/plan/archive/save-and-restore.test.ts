@@ -588,6 +588,14 @@ const cases: Record<string, [string, Case, string][]> = {
       "WriteLedger Start/Loading Q3",
     ],
     [
+      "restores again if members were lost, and no job is to be resumed",
+      starting(
+        { ...releasing, ...replacedMember, operation: { ...releasing.operation!, jobs: [] } as Ledger["operation"] },
+        { jobs: listed },
+      ),
+      "WriteLedger Start/Loading Q3",
+    ],
+    [
       "resumes a job that the engine may have suspended since",
       starting({ ...releasing, ...replacedMember }, { jobs: [{ ...listed[0], autoScaling: false }, listed[1] ?? {}] }),
       "ResumeJob r",
