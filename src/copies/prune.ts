@@ -134,8 +134,12 @@ function sparedCopies<C extends Copy>(copies: readonly C[], good: readonly C[], 
   const { kind, keep, noted } = policy;
   // A backup's Job gets `noted` when it is created, and the ledger may have recorded the previous backup since.
   const recorded = copies.findIndex(({ nonce }) => nonce === noted);
-  const previous = good.slice(0, 1).filter((copy) => kind === "backup" && copies.indexOf(copy) < recorded);
+  // It may also have been a doubtful one, if the loss was refuted.
+  const recordable = has("doubtful")(policy)
+    ? copies.filter((copy) => isComplete(copy) && copy.nonce !== policy.added)
+    : good;
+  const previous = recordable.slice(0, 1).filter((copy) => kind === "backup" && copies.indexOf(copy) < recorded);
   if (has("interim")(policy)) return copies.filter((copy) => !has("interim")(copy));
   if (!has("doubtful")(policy)) return previous;
-  return [...good.slice(0, keep), ...copies.filter(has("interim")).slice(0, 1)];
+  return [...previous, ...good.slice(0, keep), ...copies.filter(has("interim")).slice(0, 1)];
 }

@@ -401,8 +401,8 @@ export const loseRecord = (id: string, timing?: Partial<Pick<UserAction, "when" 
   act(
     `makes the record of ${id} vanish`,
     (world) => {
-      // A start would notice the loss of members for which this action stands.
-      if (world.ledger?.operation?.kind === "Start") return;
+      // A start or a save would notice the loss of members for which this action stands.
+      if (world.ledger?.operation?.kind === "Start" || world.engine.largest?.state === "PASSIVE") return;
       for (const subcluster of world.engine.subclusters) subcluster.jobs.forget(id);
     },
     timing,

@@ -125,7 +125,9 @@ export class BackupTruth {
     const wasOvertaken = this.#world.engine.losses.some(
       ({ at, smallerSide }) => !smallerSide && last.savedAt < at && at <= last.reportedAt,
     );
-    if (wasOvertaken || this.#world.truth.recently(last.reportedAt)) this.#overlapping.add(last.nonce);
+    // The operator cannot tell when a job has vanished, so it doubts any backup that it has not recorded yet.
+    const isUndated = (jobs?.vanished.length ?? 0) > 0;
+    if (wasOvertaken || isUndated || this.#world.truth.recently(last.reportedAt)) this.#overlapping.add(last.nonce);
   }
 
   #hear({ metadata, status }: StoredObject): void {

@@ -1,6 +1,7 @@
 import { specReplicas } from "../model/stateful-set-controller.ts";
 import { storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
+import { scalesToZero } from "./archive-ground-truth.ts";
 import type { Invariant } from "./invariant.ts";
 
 /**
@@ -21,23 +22,33 @@ const newestBackupIsRestored: Invariant = {
   },
 };
 
+const supersededBackups = new WeakSet<object>();
+
 const newestBackupIsRetained: Invariant = {
   name: "newestBackupIsRetained",
   message: "the newest valid backup of a cluster that had all its state is never removed",
+  // The end of the members in one stop would look like a loss from the next stop on.
+  committed(world, commit) {
+    const newest = scalesToZero(commit) ? world.backupTruth.newest : undefined;
+    if (newest && isSupersededByStop(world, newest)) supersededBackups.add(newest);
+    return undefined;
+  },
   removed(world, { number, nonce, verified }) {
     // An interrupted download has the nonce of the backup in the bucket.
     if (!verified) return undefined;
     const { newest } = world.backupTruth;
-    if (newest?.nonce !== nonce) return undefined;
-    // A restore of this backup has undone the losses before it.
-    const { restored } = world.ledger ?? {};
-    const intactAt = restored?.nonce === nonce ? Date.parse(restored.at) : newest.savedAt;
-    return isSupersededByStop(world, intactAt) ? undefined : `generation ${number} was the newest good backup`;
+    if (newest?.nonce !== nonce || supersededBackups.has(newest)) return undefined;
+    return isSupersededByStop(world, newest) ? undefined : `generation ${number} was the newest good backup`;
   },
 };
 
 /** True if a later stop has saved the cluster before it lost anything. The members' own end does not count as a loss. */
-function isSupersededByStop({ ledger, archiveTruth, engine }: World, intactAt: number): boolean {
+function isSupersededByStop(
+  { ledger, archiveTruth, engine }: World,
+  backup: { nonce: string; savedAt: number },
+): boolean {
+  // A restore of this backup has undone the losses before it.
+  const intactAt = ledger?.restored?.nonce === backup.nonce ? Date.parse(ledger.restored.at) : backup.savedAt;
   const generation = archiveTruth.generationOf(ledger?.archive);
   const stoppedAt = Date.parse(ledger?.archive?.at ?? "");
   if (!generation || generation.manifest?.live || ledger?.archive?.doubtful || stoppedAt < intactAt) return false;

@@ -55,6 +55,9 @@ function followJobRemedy(world: JobWorld, { metadata: { name, generation }, spec
     perform(world, upgrade(name, "healthy", { dropStateOf: ["total"] }));
     return;
   }
+  // The job's stamp has gone with a partition.
+  if (blocker.check === "NameInUse" && world.base.engine.losses.length > 0)
+    editJob(world, name, () => ({ adopt: true }));
   const isLoss = ["StateLost", "SnapshotDamaged", "SnapshotNotFound"].includes(blocker.check);
   if (!isLoss || world.base.timeline.now - Date.parse(blocker.since) < reactionMillis) return;
   const patch = /--patch='(.*)'/.exec(blocker.command ?? "")?.[1];

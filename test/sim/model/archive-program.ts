@@ -56,6 +56,9 @@ export const journalName = `event journal/${clientsMap}`;
 const statePollMillis = 1_000;
 const takeoverTimeoutMillis = 60_000;
 
+/** The last backup that has taken each volume's lock, which ends with its process. */
+const backupLocks = new WeakMap<object, { readonly alive: boolean }>();
+
 /**
  * What the operator's Job runs, in the order of src/archive/job and src/archive: each read and write is a step of its
  * own, before which anything may happen. A `kill` ends it where it is.
@@ -243,6 +246,8 @@ export class ArchiveProgram {
     const { backups } = this.volume;
     await this.#step("claims the volume");
     this.volume.claim(`${task.owner.namespace}/${task.owner.name}`);
+    while (backupLocks.get(this.volume)?.alive) await this.#step("waits for the lock");
+    backupLocks.set(this.volume, this);
     const policy = this.#policy(task);
     await this.#prune(policy);
     backups.requireRoom();
