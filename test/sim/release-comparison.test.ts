@@ -111,8 +111,11 @@ async function keptState(script: Script, setting: Setting, release: Options): Pr
   const isIntact = isOriginal && engine.losses.length === 0;
   const has = (counts: typeof early) =>
     isIntact || counts.every((count, index) => (copy?.[index] ?? -1) >= (count ?? 0));
+  // Whether the engine hangs a job when two members leave together depends on milliseconds. The job keeps its snapshot.
+  const { endsAtStart, endedBy = "", damaged } = engine.largest?.jobs.get("counts") ?? {};
+  const onlyHangs = release.plan === undefined && endsAtStart && !damaged && !world.truth.wasRemovedByOperator(endedBy);
   const kept = {
-    [job]: result !== "lost",
+    [job]: result !== "lost" || onlyHangs,
     [earlyWrites]: has(early),
     [lateWrites]: result === "kept" && has(early) && has(original.maps.clients),
     [unsavedData]: isIntact,

@@ -75,7 +75,8 @@ export class BackupTruth {
     this.#vanishedJobs = vanishedJobs;
     if (ledger?.archive) this.#recorded.add(ledger.archive.nonce);
     const isFirst = this.#reported.length === 0 && !ledger?.stateLost && ledger?.formedSize !== undefined;
-    if (isFirst && engine.subclusters.length === 1) this.keeps();
+    const isReplacement = ledger?.clusterId !== undefined && ledger.clusterId !== engine.largest?.clusterId;
+    if (isFirst && !isReplacement && engine.subclusters.length === 1) this.keeps();
   }
 
   /**
