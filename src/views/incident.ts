@@ -193,7 +193,10 @@ export function describeWaitingJob(job: JetJob): string {
 
 function nextStep(object: JetCluster | JetJob, { check, observed, needed, remedy, otherCommands }: Obstacle): string {
   if (remedy === "wait") return `wait for ${needed}`;
-  if (otherCommands && needed && decisionReasons.includes(check)) return "decide between the commands below";
+  // A loss that is only suspected may clear by itself, which its remedy says.
+  const isOnlySuspected = check === "StatePartlyLost" && findCondition(object, "StateLost")?.status !== "True";
+  if (otherCommands && needed && decisionReasons.includes(check) && !isOnlySuspected)
+    return "decide between the commands below";
   if (remedy !== undefined) return remedy;
   if (observed === findCondition(object, "StateLost")?.message)
     return "wait until the operator has checked the members";

@@ -47,7 +47,8 @@ function followJobRemedy(world: JobWorld, { metadata: { name, generation }, spec
   if (blocker.check === "PreparationFailed" && status?.rollout?.kind === "Rollback") return;
   // The operator retries these without end, so the JetJob comes to rest only with another program.
   // A start without state that is rolled back to a damaged snapshot needs another program too.
-  const hasFailedWithoutState = blocker.check === "SnapshotDamaged" && spec.startFrom?.empty;
+  const hasFailedWithoutState =
+    world.base.engine.losses.length > 0 && blocker.check === "SnapshotDamaged" && spec.startFrom?.empty;
   if (
     isBroken &&
     (hasFailedWithoutState || ["PreparationFailed", "SubmissionFailed", "JobFailed"].includes(blocker.check))

@@ -187,8 +187,10 @@ export class Engine {
       this.subclusters = this.subclusters.filter((other) => other !== subcluster);
       return;
     }
+    // The successor of a crashed member can join before the old entry is removed.
+    const sizeBefore = new Set([member, ...subcluster.members].map(({ ordinal }) => ordinal)).size;
     if (wasMaster) this.#newMaster(subcluster, subcluster.members.length + 1);
-    subcluster.jobs.interrupted(why, subcluster.members.length + 1, wasMaster ? undefined : member.liteSince);
+    subcluster.jobs.interrupted(why, sizeBefore, wasMaster ? undefined : member.liteSince);
     if (isClosedToNewMembers(subcluster)) subcluster.missing.add(member.uuid);
     else this.disks.save(subcluster);
     this.publish(subcluster);

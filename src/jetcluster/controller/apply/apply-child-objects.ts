@@ -149,7 +149,7 @@ function findChild({ caches, context }: EnsureContext, resource: Child["resource
 
 function applyChild(work: EnsureContext, { resource, object, ownedWhole }: Child): Promise<ChildOutcome> {
   const adaptService = (live: KubeObject) => {
-    const service = withLiveIpFamilies((live as V1Service).spec, object as V1Service);
+    const service = withLiveIpFamilies((live as object as V1Service).spec, object as V1Service);
     return admitsClients(service) ? withVersionOf(live, service) : (service as object as KubeObject);
   };
   const found = findChild(work, resource, object.metadata?.name ?? "");
