@@ -1,17 +1,16 @@
 # The operator's image: docker build -t jet-operator .
 # Docker needs its buildx plugin, without which the next step fails with "failed to parse platform".
 # Built on the builder's own platform, for all: the bundle is the same, and the image runs nothing while it is made.
-FROM --platform=$BUILDPLATFORM node:24-slim AS build
+FROM --platform=$BUILDPLATFORM node:26-slim AS build
 WORKDIR /src
 COPY package.json package-lock.json ./
-# The workspace has another Node.
-RUN npm ci --workspaces=false --ignore-scripts --no-audit --no-fund
+RUN npm ci --ignore-scripts --no-audit --no-fund
 COPY LICENSE tsconfig.json ./
 COPY scripts/build.ts scripts/bundle.ts scripts/licenses.ts scripts/
 COPY src src
 RUN node scripts/build.ts operator
 
-FROM node:24-slim
+FROM node:26-slim
 # One arena, and fixed thresholds instead of growing ones: freed memory goes back to the system (13 MB at rest).
 ENV NODE_ENV=production MALLOC_ARENA_MAX=1 MALLOC_TRIM_THRESHOLD_=131072 MALLOC_MMAP_THRESHOLD_=131072
 WORKDIR /app

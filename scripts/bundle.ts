@@ -45,7 +45,7 @@ export function bundleAll(directory: string): Promise<Bundle> {
 
 /** Without this check, an older Node fails with a stack trace that quotes a line of a million characters. */
 const nodeCheck =
-  'if (parseInt(process.versions.node) < 20) { console.error("Node.js 20.20 or newer is needed, this is " + process.version); process.exit(2); }';
+  'if (parseInt(process.versions.node) < 26) { console.error("Node.js 26 or newer is needed, this is " + process.version); process.exit(2); }';
 
 /** Some packages are CommonJS and load Node's built-in modules with `require`. */
 const requireForPackages =
@@ -69,7 +69,7 @@ async function bundlePrograms(
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node20",
+    target: "node26",
     charset: "ascii",
     minifySyntax: true,
     minifyWhitespace: true,

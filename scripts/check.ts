@@ -9,10 +9,6 @@ const stages = [
   { name: "types", run: () => command(["tsc", "--noEmit", "-p", "."]) },
   { name: "types of the browser code", run: () => command(["tsc", "--noEmit", "-p", "src/dashboard/browser"]) },
   {
-    name: "the installed programs use only what Node 20 has",
-    run: () => command(["tsc", "--noEmit", "-p", "scripts/node/tsconfig.json"]),
-  },
-  {
     name: "import directions",
     run: () => command(["vitest", "run", "--project", "unit", "test/unit/imports.test.ts"]),
   },

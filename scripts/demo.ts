@@ -6,7 +6,7 @@
 import type { JetCluster } from "../src/api/jetcluster/jet-cluster.ts";
 import { restartDaemons } from "../test/cluster/bring-up.ts";
 import { clusterHost, up } from "../test/cluster/cluster.ts";
-import { setUpPrerequisites } from "../test/cluster/prerequisites.ts";
+import { requirePrerequisites } from "../test/cluster/prerequisites.ts";
 import { nextReader } from "../test/e2e/support/archive/archived-clusters.ts";
 import type { EngineClient } from "../test/e2e/support/clients/clients.ts";
 import { submitSampleJob, suspendJob } from "../test/e2e/support/jobs/sample-job.ts";
@@ -48,7 +48,7 @@ async function demo(): Promise<void> {
 
 async function install(): Promise<void> {
   narration.chapter("Starting a throw-away Kubernetes in its own network, with no route outside");
-  await setUpPrerequisites(narration.line);
+  await requirePrerequisites();
   await Promise.all([up({}, narration.line), prepareMainStory(narration.line)]);
   await removeEarlierDemo();
 

@@ -1,6 +1,6 @@
-// The first step of every npm script. It must work in a fresh clone with whatever Node the machine has, so it is plain
-// JavaScript without dependencies. It installs the npm packages, which include the project's own Node, and starts the task.
-import { spawn, spawnSync } from "node:child_process";
+// The first step of every npm script. It must work in a fresh clone, and give a clear error on an older Node, so it is plain
+// JavaScript without dependencies. It installs the npm packages and starts the task.
+import { spawn } from "node:child_process";
 import { createHash } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, readFileSync, writeFileSync } from "node:fs";
@@ -56,7 +56,6 @@ function requireClusterPrerequisites(command) {
   const directories = (process.env.PATH ?? "").split(delimiter);
   const isOnPath = (program) => directories.some((directory) => existsSync(join(directory, program)));
   const missing = needed.programs
-    .filter(({ installedIfMissing }) => !installedIfMissing)
     .filter(({ program, unless }) => !isOnPath(program) && !(unless && isOnPath(unless)))
     .map(({ program, what, how, commands = [] }) =>
       [`${what} (${program} not found in PATH), ${how}`, ...commands].join("\n      "),
@@ -82,34 +81,23 @@ async function installPackages() {
   writeFileSync(mark, lock);
 }
 
-/** The scripts are TypeScript, which Node runs directly from 22.19 on. npm installs the package that fits the platform. */
-function nodeProgram() {
-  const own = Object.keys(readJson("scripts/node/package.json").optionalDependencies)
-    .map((name) => join(root, "node_modules", name, "bin", "node"))
-    .find((program) => existsSync(program) && spawnSync(program, ["--version"]).status === 0);
-  if (own) return own;
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  if (major > 22 || (major === 22 && minor >= 19)) return process.execPath;
-  return fail(`No Node package fits this platform, so Node 22.19 or newer is needed; this is ${process.version}`);
-}
-
 const [name = "", ...rest] = process.argv.slice(2);
 const task = tasks[name];
 if (!task) fail(`unknown task "${name}"; valid tasks: ${Object.keys(tasks).join(", ")}`);
+if (Number.parseInt(process.versions.node, 10) < 26) fail(`Node.js 26 or newer is needed; this is ${process.version}`);
 if (process.platform === "win32") fail("Linux or macOS is needed; on Windows, use WSL");
 const command = ["npm run", name, ...(rest.length > 0 ? ["--", ...rest] : [])].join(" ");
 if (startsCluster(name, rest)) requireClusterPrerequisites(command);
 // npm runs `prepare` at the end of its own installation, but also for `npm pack`, which installs nothing.
 if (!["prepare", "postpack"].includes(name) || !existsSync(join(root, "node_modules"))) await installPackages();
-const node = nodeProgram();
 const argv = task === "scripts/test.ts" ? [name, ...rest] : rest;
-const child = spawn(node, [join(root, task), ...argv], {
+const child = spawn(process.execPath, [join(root, task), ...argv], {
   cwd: root,
   stdio: "inherit",
   env: {
     ...process.env,
     JET_COMMAND: command,
-    PATH: [dirname(node), join(root, "node_modules", ".bin"), process.env.PATH].join(delimiter),
+    PATH: [join(root, "node_modules", ".bin"), process.env.PATH].join(delimiter),
   },
 });
 for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => child.kill(signal));

@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import process from "node:process";
 import { canInstallPackages } from "../test/cluster/packages.ts";
 import { newestKubernetes, oldestKubernetes } from "../test/cluster/paths.ts";
-import { missingPrerequisites, setUpPrerequisites } from "../test/cluster/prerequisites.ts";
+import { missingPrerequisites } from "../test/cluster/prerequisites.ts";
 import { abortOnTerminationSignal, command, runStages, type Stage, StageFailed, together } from "./stages.ts";
 import { testJava } from "./test/java.ts";
 import { withLanes } from "./test/lanes.ts";
@@ -162,7 +162,6 @@ async function runSelected(): Promise<string | undefined> {
   if (clusterParts.length === 0) return void (await runStages(nodeStages));
   const missing = await missingPrerequisites();
   if (missing.length === 0) {
-    await setUpPrerequisites(console.log);
     const first = [...nodeStages, downloadStage(clusterParts)];
     // After the static checks, no stage of `npm test` keeps two cores busy alone.
     const ordered = task === "test" && argv.length === 0 ? [...first.slice(0, 1), together(first.slice(1))] : first;

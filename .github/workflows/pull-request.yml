@@ -30,7 +30,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: "20.20"
+          node-version-file: .nvmrc
           cache: npm
       # The parts are named, because with CI=true a plain `npm test` fails where Kubernetes cannot run.
       - run: npm test -- check unit sim

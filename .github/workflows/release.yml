@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v4
       - uses: actions/setup-node@v4
         with:
-          node-version: "20.20"
+          node-version-file: .nvmrc
           cache: npm
       - uses: mamba-org/setup-micromamba@v2
         with:

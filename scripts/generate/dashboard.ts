@@ -1,3 +1,4 @@
+import { VizLegendOptionsBuilder } from "@grafana/grafana-foundation-sdk/common";
 import {
   DashboardBuilder,
   DatasourceVariableBuilder,
@@ -261,6 +262,7 @@ function stat({ title, about, queries }: Chart) {
 
 function timeSeries({ title, about, queries, unit = "short" }: Chart) {
   const panel = new TimeSeriesBuilder().title(title).description(about).datasource(source).unit(unit).height(8).span(8);
+  panel.legend(new VizLegendOptionsBuilder().showLegend(true));
   for (const query of queries) panel.withTarget(queryTarget(query));
   return panel;
 }

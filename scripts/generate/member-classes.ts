@@ -7,7 +7,7 @@ import { mavenArtifact } from "../../test/images/maven.ts";
 import type { Output } from "./output.ts";
 
 /** A pinned compiler produces the same bytes on every machine, which the locally installed javac would not. */
-export const memberCompiler = () => mavenArtifact("org.eclipse.jdt:ecj:3.38.0", console.log);
+export const memberCompiler = () => mavenArtifact("org.eclipse.jdt:ecj:3.47.0", console.log);
 export const kafkaClientApi = () => mavenArtifact("org.apache.kafka:kafka-clients:3.9.1", console.log);
 /** The oldest supported engine. Classes that link against it also link against all newer ones. */
 const engine = "com.hazelcast.jet:hazelcast-jet:4.5.4";

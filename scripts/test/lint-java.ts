@@ -13,9 +13,8 @@ const unlinted = readFileSync(join(import.meta.dirname, "unlinted-java.txt"), "u
   .split("\n")
   .filter((line) => line.endsWith(".java"));
 
-/** Later versions need JDK 21. */
 const errorProne = [
-  "com.google.errorprone:error_prone_core:2.42.0:jar:with-dependencies",
+  "com.google.errorprone:error_prone_core:2.54.0:jar:with-dependencies",
   "io.github.eisop:dataflow-errorprone:3.41.0-eisop1",
 ];
 const compilerPackages = ["api", "code", "comp", "file", "main", "model", "parser", "processing", "tree", "util"];
@@ -42,7 +41,9 @@ export async function lintJava(): Promise<void> {
   const isInPom = (file: string) => /^(src|test\/java)\//.test(file);
   const libraries = readFileSync(inRepository("target/class-path.txt"), "utf8");
   const classPath = [inRepository("target/classes"), inRepository("target/test-classes"), libraries].join(delimiter);
-  await lint(files.filter(isInPom).map(inRepository), ["--release", "8", "-cp", classPath]);
+  const under = (folder: string) => files.filter((file) => file.startsWith(folder)).map(inRepository);
+  await lint(under("src/"), ["--release", "8", "-cp", classPath]);
+  await lint(under("test/java/"), ["-cp", classPath]);
   const programs = files.filter((file) => !isInPom(file)).map(inRepository);
   for (const [root, sources] of Map.groupBy(programs, sourceRoot)) {
     const sourcePath = [root, sharedProgramSources].join(delimiter);

@@ -1,6 +1,3 @@
-/** Node 20 has no `ArrayBuffer.transfer`. There, the garbage collector frees the buffer later. */
-type Transferable = ArrayBuffer & { transfer?(length: number): ArrayBuffer };
-
 /**
  * Frees the memory of a large buffer immediately. Otherwise it stays allocated until V8 runs a full, stop-the-world
  * collection. V8 does that whenever half of `--max-old-space-size` has been allocated outside its heap, which accounts
@@ -11,5 +8,5 @@ type Transferable = ArrayBuffer & { transfer?(length: number): ArrayBuffer };
  * to V8.
  */
 export function releaseMemory({ buffer }: Buffer): void {
-  if (buffer instanceof ArrayBuffer && buffer.byteLength > Buffer.poolSize) (buffer as Transferable).transfer?.(0);
+  if (buffer instanceof ArrayBuffer && buffer.byteLength > Buffer.poolSize) buffer.transfer(0);
 }

@@ -1,6 +1,5 @@
 /** Follows the stage that drops events because its watermark is in the future. */
 
-import { groupBy } from "../lib/group-by.ts";
 import type { JobSample, ProcessorSample } from "./job-sample.ts";
 
 export interface FutureWatermark {
@@ -22,7 +21,7 @@ export function nextFutureWatermark(
   { processors }: JobSample,
 ): FutureWatermark | undefined {
   const dropping = processors.filter((processor) => processor.lateEvents && mayBeAhead(processor));
-  const [worst] = [...groupBy(dropping, ({ vertex }) => vertex)]
+  const [worst] = [...Map.groupBy(dropping, ({ vertex }) => vertex)]
     .map(([stage, own]) => ({
       stage,
       received: own.flatMap(({ received }) => [...received.values()]).reduce((sum, count) => sum + count, 0),

@@ -4,7 +4,6 @@
  * sizes of its queues. Durations are measured with the members' collection times.
  */
 
-import { groupBy } from "../lib/group-by.ts";
 import { type FutureWatermark, nextFutureWatermark } from "./future-watermark.ts";
 import { downstreamVertices, type JobGraph } from "./job-graph.ts";
 import { countDropped, type JobSample, newestCollection } from "./job-sample.ts";
@@ -100,7 +99,7 @@ function findLastStuckStage(graph: JobGraph, stages: readonly Stage[]): Stage | 
 
 /** Only the graph's own edges count. A job that starts from a snapshot receives its state over additional ones. */
 function countItems({ vertices, edges }: JobGraph, { processors }: JobSample): StageCounts[] {
-  const byVertex = groupBy(processors, ({ vertex }) => vertex);
+  const byVertex = Map.groupBy(processors, ({ vertex }) => vertex);
   const count = (vertex: string, counter: "received" | "emitted", ordinal: number) =>
     sum(byVertex.get(vertex) ?? [], (processor) => processor[counter].get(ordinal) ?? 0);
   return vertices.map(({ name }) => {

@@ -1,6 +1,5 @@
 /** Turns successive samples of a job's metrics into rates, queue fill and lag, and finds the stage that limits the job. */
 
-import { groupBy } from "../lib/group-by.ts";
 import { downstreamVertices, type JobEdge, type JobGraph } from "./job-graph.ts";
 import {
   countDropped,
@@ -86,7 +85,7 @@ interface ProcessorHistory {
 export function computeJobLoad(graph: JobGraph, history: readonly JobSample[], rateMillis = 0): JobLoad | undefined {
   const sample = history.at(-1);
   if (!sample) return undefined;
-  const byVertex = groupBy(processorHistories(sample, history), ({ latest }) => latest.vertex);
+  const byVertex = Map.groupBy(processorHistories(sample, history), ({ latest }) => latest.vertex);
   const processorsOf = (vertex: string) => byVertex.get(vertex) ?? [];
   const edges = graph.edges.map((edge) => ({
     ...edge,
@@ -119,7 +118,7 @@ export function computeJobLoad(graph: JobGraph, history: readonly JobSample[], r
 function processorHistories(sample: JobSample, history: readonly JobSample[]): ProcessorHistory[] {
   const key = ({ index, vertex }: ProcessorSample) => `${index} ${vertex}`;
   const sameExecution = history.filter(({ executionId }) => executionId === sample.executionId);
-  const byProcessor = groupBy(sameExecution.flatMap(({ processors }) => processors).reverse(), key);
+  const byProcessor = Map.groupBy(sameExecution.flatMap(({ processors }) => processors).reverse(), key);
   return sample.processors.map((latest) => ({
     latest,
     earlier: (byProcessor.get(key(latest)) ?? []).filter((each) => precedes(each, latest)),
@@ -186,10 +185,12 @@ function usedQueueShare(receiver: ProcessorSample, inputs: readonly JobEdge[], p
     if (routing === "isolated") return [true];
     const hasSent = ({ latest }: ProcessorHistory) => (latest.emitted.get(fromOrdinal) ?? 0) > 0;
     // Each local sender has its own queue, and each other member has one. A member's processors share a collection time.
-    return [...groupBy(processorsOf(from), ({ latest }) => latest.collectedAt)].flatMap(([collectedAt, senders]) => {
-      if (collectedAt === receiver.collectedAt) return senders.map(hasSent);
-      return distributed ? [senders.some(hasSent)] : [];
-    });
+    return [...Map.groupBy(processorsOf(from), ({ latest }) => latest.collectedAt)].flatMap(
+      ([collectedAt, senders]) => {
+        if (collectedAt === receiver.collectedAt) return senders.map(hasSent);
+        return distributed ? [senders.some(hasSent)] : [];
+      },
+    );
   });
   return queues.includes(true) ? queues.filter(Boolean).length / queues.length : 1;
 }

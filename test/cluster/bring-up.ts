@@ -15,7 +15,7 @@ import { hasNetwork, makeNetwork } from "./network.ts";
 import { writeNodeFiles } from "./node.ts";
 import { importImageInto } from "./node-images.ts";
 import { addresses, adminKubeconfig, type NodePlan, nodePlans, stateDirectory } from "./paths.ts";
-import { ensurePackages, setUpPrerequisites } from "./prerequisites.ts";
+import { ensurePackages, requirePrerequisites } from "./prerequisites.ts";
 import { removeClusterResources } from "./tear-down.ts";
 import { className } from "./volumes.ts";
 
@@ -30,7 +30,7 @@ export async function bringUp(
   families: readonly IpFamily[],
   progress: Progress,
 ): Promise<void> {
-  await setUpPrerequisites(progress);
+  await requirePrerequisites();
   await Promise.all([ensurePackages(progress), ensureBinaries(["kubernetes", "etcd", "coredns"], progress)]);
   const pause = await ensureImage("pause", progress);
   await reserveNames();

@@ -33,8 +33,6 @@ interface Program {
   readonly how: string;
   /** The commands that provide it. */
   readonly commands?: readonly string[];
-  /** Only a version that is too old is a problem, because `setUpPrerequisites` installs a missing program. */
-  readonly installedIfMissing?: boolean;
   /** Another program that makes this one unnecessary. */
   readonly unless?: string;
   /** The minimum version, and the command that prints the installed version. */
@@ -59,12 +57,9 @@ export async function missingPrerequisites(machine = thisMachine): Promise<strin
   return missing;
 }
 
-async function findProblem(
-  { program, unless, least, installedIfMissing }: Program,
-  machine: Machine,
-): Promise<string | undefined> {
+async function findProblem({ program, unless, least }: Program, machine: Machine): Promise<string | undefined> {
   if (unless !== undefined && (await machine.has(unless))) return undefined;
-  if (!(await machine.has(program))) return installedIfMissing ? undefined : `${program} not found in PATH`;
+  if (!(await machine.has(program))) return `${program} not found in PATH`;
   if (!least) return undefined;
   const versionOutput = await machine.message(least.ask);
   const [found] = /\d+(\.\d+)*/.exec(versionOutput) ?? [];
@@ -77,33 +72,10 @@ function isOlder(found: Version, least: Version): boolean {
   return at >= 0 && (found[at] ?? 0) < (least[at] ?? 0);
 }
 
-/**
- * Installs a missing JDK and Maven.
- * @throws Error that lists the prerequisites that the user has to provide
- */
-export async function setUpPrerequisites(progress: Progress): Promise<void> {
+/** @throws Error that lists the prerequisites that the user has to provide */
+export async function requirePrerequisites(): Promise<void> {
   const missing = await missingPrerequisites();
   if (missing.length > 0) throw new Error(`This machine lacks:\n${missing.map((m) => `  - ${m}`).join("\n")}`);
-  if ((await missingJavaPackages(thisMachine)).length === 0) return;
-  await withLock("debian-packages", () => install(() => missingJavaPackages(thisMachine), progress));
-}
-
-/** Looks in the PATH rather than at Debian's files, because Java tools are often installed in other ways. */
-export async function missingJavaPackages(machine: Machine): Promise<string[]> {
-  return [
-    ...((await machine.has("jlink")) ? [] : [await jdkPackage(machine)]),
-    ...((await machine.has("mvn")) ? [] : ["maven"]),
-    // jlink runs objcopy to strip the runtime's libraries.
-    ...((await machine.has("objcopy")) ? [] : ["binutils"]),
-  ];
-}
-
-/** The default JDK of Ubuntu 22.04 is too old, and Debian 13 no longer has JDK 17. */
-async function jdkPackage(machine: Machine): Promise<string> {
-  const preferred = "openjdk-17-jdk-headless";
-  return (await machine.message(["apt-cache", "madison", preferred])).includes(preferred)
-    ? preferred
-    : "default-jdk-headless";
 }
 
 const packages: Record<string, string> = {
@@ -126,7 +98,7 @@ const packages: Record<string, string> = {
  */
 export async function ensurePackages(progress: Progress, wanted: Record<string, string> = packages): Promise<void> {
   if (missingPackages(wanted).length > 0)
-    await withLock("debian-packages", () => install(async () => missingPackages(wanted), progress));
+    await withLock("debian-packages", () => install(missingPackages(wanted), progress));
 }
 
 function missingPackages(wanted: Record<string, string>): string[] {
@@ -134,12 +106,10 @@ function missingPackages(wanted: Record<string, string>): string[] {
   return Object.entries(wanted).flatMap(([name, file]) => (isInstalled(file) ? [] : [name]));
 }
 
-/** @param missing is called again after the package lists are updated, because the names can depend on them */
-async function install(missing: () => Promise<string[]>, progress: Progress): Promise<void> {
-  if ((await missing()).length === 0) return;
+async function install(names: readonly string[], progress: Progress): Promise<void> {
+  if (names.length === 0) return;
   progress("updating the lists of Debian packages");
   await run(["apt-get", "update", "-q"], { timeoutMillis: 300_000 });
-  const names = await missing();
   progress(`installing Debian packages: ${names.join(" ")}`);
   const policy = "/usr/sbin/policy-rc.d";
   const createsPolicy = !existsSync(policy);

@@ -59,8 +59,7 @@ export class PeerUnreachable extends Error {
 export const peerProtocolHeader = "FEM";
 
 type Reply =
-  | { readonly answer: unknown }
-  | { readonly refused: { readonly className: string; readonly message: string } };
+  { readonly answer: unknown } | { readonly refused: { readonly className: string; readonly message: string } };
 
 /**
  * Sends a request to one member. It waits indefinitely if `timeoutMillis` is undefined.

@@ -10,8 +10,7 @@ import { Refusal } from "./peers.ts";
  * response.
  */
 type RestResponse =
-  | { readonly status: number; readonly json?: unknown; readonly headers?: Record<string, string> }
-  | undefined;
+  { readonly status: number; readonly json?: unknown; readonly headers?: Record<string, string> } | undefined;
 
 interface RestRequest {
   readonly method: string;

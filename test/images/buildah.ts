@@ -48,7 +48,7 @@ async function ensureBuildah(progress: Progress): Promise<void> {
 /** Writes a `buildah` wrapper script into `folder`, so that any caller builds with the options used here. */
 export async function writeBuildah(folder: string, progress: Progress): Promise<void> {
   await ensureBuildah(progress);
-  const context = `--build-context node:24-slim=docker-image://${await createBaseIndex()}`;
+  const context = `--build-context node:26-slim=docker-image://${await createBaseIndex()}`;
   const [program, ...options] = buildahCommand().map((word) => `'${word}'`);
   const script = `#!/bin/sh
 if [ "$1" = build ]; then shift; set -- build ${buildOptions.join(" ")} ${context} "$@"; fi
@@ -59,7 +59,7 @@ exec /usr/bin/${program} ${options.join(" ")} "$@"
 
 /** Offers the substitute for the Node image for both platforms of a release. Its arm64 variant differs only in its metadata. */
 async function createBaseIndex(): Promise<string> {
-  const [amd64, arm64, index] = ["localhost/node:24-slim", "localhost/node:arm64", "localhost/node:index"] as const;
+  const [amd64, arm64, index] = ["localhost/node:26-slim", "localhost/node:arm64", "localhost/node:index"] as const;
   const container = (await buildah("from", "--pull-never", amd64)).trim();
   await buildah("config", "--arch=arm64", container);
   await buildah("commit", "--rm", "--timestamp=0", container, arm64);

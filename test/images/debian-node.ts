@@ -8,14 +8,14 @@ import { contentKey, copyInto } from "./image-writer.ts";
 const caBundle = "/etc/ssl/certs/ca-certificates.crt";
 
 /**
- * A substitute for the public image `node:24-slim`, which is unavailable without a registry. It contains a minimal
+ * A substitute for the public image `node:26-slim`, which is unavailable without a registry. It contains a minimal
  * Debian, and this machine's Node, npm and trusted CA certificates.
  */
 export async function debianNodeRecipe(): Promise<Recipe> {
   const npm = await npmDirectory();
   const { version } = JSON.parse(readFileSync(join(npm, "package.json"), "utf8")) as { version: string };
   return {
-    reference: "localhost/node:24-slim",
+    reference: "localhost/node:26-slim",
     key: contentKey([process.version, version], [import.meta.filename, caBundle]),
     async build(root, work, progress) {
       await ensurePackages(progress, { debootstrap: "/usr/sbin/debootstrap" });

@@ -5,6 +5,7 @@ import { run } from "../cluster/run.ts";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey, type ImageConfig } from "./image-writer.ts";
 import { javaBaseLayer, javaBaseLayerKey, javaHome } from "./java-root.ts";
+import { olderEngineJdk } from "./jdk.ts";
 import { mavenArtifact } from "./maven.ts";
 
 const version = "4.5.4";
@@ -29,12 +30,13 @@ export async function jetRecipe(): Promise<Recipe> {
     .filter((entry) => entry.isFile())
     .map((entry) => join(entry.parentPath, entry.name))
     .sort();
+  const jdk = await olderEngineJdk();
   return {
     reference: `docker.io/hazelcast/hazelcast-jet:${version}`,
-    key: contentKey([await javaBaseLayerKey()], [import.meta.filename, ...files]),
+    key: contentKey([await javaBaseLayerKey(jdk)], [import.meta.filename, ...files]),
     async build(root, work, progress) {
       await layOut(join(root, home), work, progress);
-      return { base: await javaBaseLayer(progress), config: imageConfig };
+      return { base: await javaBaseLayer(progress, jdk), config: imageConfig };
     },
   };
 }

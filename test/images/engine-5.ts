@@ -16,7 +16,7 @@ import { run } from "../cluster/run.ts";
 import type { Recipe } from "./image-cache.ts";
 import { contentKey, copyProgram, type ImageConfig } from "./image-writer.ts";
 import { javaBaseLayer, javaBaseLayerKey, javaHome } from "./java-root.ts";
-import { machineJdk, newestEngineJdk } from "./jdk.ts";
+import { machineJdk, olderEngineJdk } from "./jdk.ts";
 import { mavenArtifact } from "./maven.ts";
 
 /** The only 5.x distribution on Maven Central. Later versions are available only as jars. */
@@ -25,7 +25,7 @@ const home = "/opt/hazelcast";
 
 /** Reproduces the public image `hazelcast/hazelcast:<version>` on the rig's small Java runtime. */
 export async function platformRecipe(version: "5.5.0" | "5.7.0"): Promise<Recipe> {
-  const jdk = version === "5.7.0" ? await newestEngineJdk() : machineJdk;
+  const jdk = version === "5.7.0" ? machineJdk : await olderEngineJdk();
   return {
     reference: `docker.io/hazelcast/hazelcast:${version}`,
     key: contentKey([version, await javaBaseLayerKey(jdk)], [import.meta.filename]),

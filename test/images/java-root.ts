@@ -25,7 +25,8 @@ export const javaHome = "/opt/java";
  * @throws if there is no JDK
  */
 export async function javaBaseLayer(progress: Progress, jdk = machineJdk): Promise<Layer> {
-  await ensurePackages(progress, { busybox: "/bin/busybox" });
+  // jlink runs objcopy to strip the runtime's libraries.
+  await ensurePackages(progress, { busybox: "/bin/busybox", binutils: "/usr/bin/objcopy" });
   return cachedLayer("java-root", await javaBaseLayerKey(jdk), async (root) => {
     progress("making a Java runtime (about 30 s, once)");
     makeDirectories(root);
@@ -42,7 +43,6 @@ export async function javaBaseLayerKey(jdk = machineJdk): Promise<string> {
 /** `java.se` is included because the engine's start script requires it. */
 const modules = [
   "java.se",
-  "jdk.crypto.ec",
   "jdk.httpserver",
   "jdk.jcmd",
   "jdk.jfr",

@@ -9,14 +9,15 @@ export interface Jdk {
   readonly home?: string;
 }
 
+/** Java 25, which the public image of the newest engine has as well. */
 export const machineJdk: Jdk = { java: "java" };
 
-const newestVersion = "25.0.2";
+const olderVersion = "17.0.18";
 
-/** Returns Java 25, which the public image of the newest engine has. Without micromamba, it returns the machine's JDK. */
-export async function newestEngineJdk(progress: Progress = () => undefined): Promise<Jdk> {
+/** Returns Java 17 for the engines that predate Java 25. Without micromamba, it returns the machine's JDK. */
+export async function olderEngineJdk(progress: Progress = () => undefined): Promise<Jdk> {
   if (!(await canInstallPackages())) return machineJdk;
-  const links = await installedPackages(`openjdk-${newestVersion}`, [`openjdk=${newestVersion}`], progress);
+  const links = await installedPackages(`openjdk-${olderVersion}`, [`openjdk=${olderVersion}`], progress);
   const home = join(links, "../lib/jvm");
   return { java: join(home, "bin/java"), home };
 }

@@ -7,7 +7,7 @@ import { cachedPath } from "./image-cache.ts";
 import { contentKey } from "./image-writer.ts";
 
 /** Pinned, so that a run does not depend on Maven's current defaults. */
-const plugin = "org.apache.maven.plugins:maven-dependency-plugin:3.8.1";
+const plugin = "org.apache.maven.plugins:maven-dependency-plugin:3.11.0";
 
 /** Disables the optimizing compiler, which would take most of the CPU time of a JVM that runs for only seconds. */
 const mavenOptions = `-XX:TieredStopAtLevel=1 ${process.env["MAVEN_OPTS"] ?? ""}`;
@@ -48,11 +48,9 @@ export async function runMaven(args: readonly string[], stallMillis = 30_000): P
   for (let attempt = 1; ; attempt += 1) {
     // The limit grows, because a mirror may fetch all of a large file before it sends the first byte.
     const limit = stallMillis * 2 ** (attempt - 1);
-    // Maven 3.8 reads the first property, and 3.9 the second.
-    const timeouts = [`-Dmaven.wagon.rto=${limit}`, `-Daether.connector.requestTimeout=${limit}`];
-    const argv = ["mvn", "-B", "-q", ...timeouts, ...args];
+    const argv = ["mvn", "-B", "-q", `-Daether.transport.http.requestTimeout=${limit}`, ...args];
     try {
-      // Maven 3.8 does not lock its local repository, so parallel downloads could corrupt it.
+      // Parallel runs would compete for the locks of the local repository, and give up after a while.
       await withLock("maven", () => run(argv, { env: { MAVEN_OPTS: mavenOptions }, timeoutMillis: 600_000 }));
       return;
     } catch (error) {

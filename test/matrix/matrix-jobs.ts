@@ -1,7 +1,6 @@
 /** Groups the job rows into jobs, and submits them in both ways that users do. */
 
 import { findingKinds } from "../../src/api/jetjob/findings.ts";
-import { groupBy } from "../../src/lib/group-by.ts";
 import { until } from "../cluster/run.ts";
 import { type JobSpec, testedJob } from "../e2e/support/jobs/jet-jobs.ts";
 import type { EngineVersion } from "../e2e/support/members/engines.ts";
@@ -37,7 +36,7 @@ export interface JobTarget {
 }
 
 export function jobsFor(rows: readonly Row[], ways: readonly Submission[]): MatrixJob[] {
-  const groups = groupBy(
+  const groups = Map.groupBy(
     rows.filter(({ job }) => job !== undefined),
     ({ job }) => job,
   );

@@ -3,7 +3,6 @@
 import { appendFileSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
-import { groupBy } from "../../src/lib/group-by.ts";
 import { clusterHost, up } from "../cluster/cluster.ts";
 import { readPodLogs } from "../cluster/logs.ts";
 import { cleanCluster } from "../e2e/support/archive/archived-clusters.ts";
@@ -121,7 +120,9 @@ export async function runColumn(
   );
   mkdirSync(reportDirectory, { recursive: true });
   appendFileSync(join(reportDirectory, "matrix.tsv"), lines.join(""));
-  const counts = [...groupBy(cells, ({ verdict }) => verdict)].map(([verdict, { length }]) => `${length} ${verdict}`);
+  const counts = [...Map.groupBy(cells, ({ verdict }) => verdict)].map(
+    ([verdict, { length }]) => `${length} ${verdict}`,
+  );
   console.log(`${prefix.join(" ")}: ${counts.join(", ")} in ${Math.round((Date.now() - began) / 1000)} s`);
   return failures(cells);
 }

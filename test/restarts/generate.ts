@@ -1,6 +1,6 @@
 /** Generates only cases whose results are determined, so that the comparison needs no tolerance. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import {
   afterQuietPeriod,
   aggregates,

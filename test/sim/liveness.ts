@@ -23,7 +23,7 @@ export async function checkLiveness(world: World): Promise<void> {
   const end = world.timeline.now + convergenceTimeoutMillis;
   // Require a steady state for longer than a cached response may be old. Jobs are polled every 15 s, and the members'
   // full view every 60 s.
-  for (let steadyChecks = 0; steadyChecks < 5 && world.timeline.now < end && !world.violation; ) {
+  for (let steadyChecks = 0; steadyChecks < 5 && world.timeline.now < end && !world.violation;) {
     await world.timeline.advance(15_000);
     followStatusRemedies(world);
     // The cluster may already have recovered from a fault that happened since the last check.

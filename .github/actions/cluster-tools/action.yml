@@ -1,17 +1,16 @@
 name: Cluster test tools
-description: Installs Node 20, a JDK and micromamba. The tests install everything else themselves.
+description: Installs Node, a JDK and micromamba. The tests install everything else themselves.
 runs:
   using: composite
   steps:
-    # The oldest supported Node, because the package test runs the installed programs on the machine's Node.
     - uses: actions/setup-node@v4
       with:
-        node-version: "20.20"
+        node-version-file: .nvmrc
         cache: npm
     - uses: actions/setup-java@v4
       with:
         distribution: temurin
-        java-version: "17"
+        java-version: "25"
     - uses: mamba-org/setup-micromamba@v2
       with:
         init-shell: none

@@ -3,7 +3,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { run } from "../../../test/cluster/run.ts";
-import { newestEngineJdk } from "../../../test/images/jdk.ts";
 import { engineClassPath, writeAgent } from "../../../test/integration/engine/members.ts";
 import { parsePositiveInteger } from "../arguments.ts";
 
@@ -16,7 +15,6 @@ const steadyJvm = ["-Xbatch", "-XX:+UseSerialGC", "-Xms256m", "-Xmn16m"];
 export async function benchCompact(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const { values } = parseArgs({ args: [...argv], options: { rounds: { type: "string", default: "5" } } });
   const rounds = parsePositiveInteger("rounds", values.rounds);
-  const { java } = await newestEngineJdk();
   const engine = ["-cp", await engineClassPath("5.7.0")];
   const directory = mkdtempSync(join(tmpdir(), "jet-compact-"));
   const outputs: string[] = [];
@@ -25,7 +23,7 @@ export async function benchCompact(argv: readonly string[], signal: AbortSignal)
     await run(["javac", "-proc:none", ...engine, "-d", directory, join(import.meta.dirname, "CompactReads.java")]);
     const program = [join(import.meta.dirname, "CompareEngines.java"), directory, ...samples];
     const measure = (...options: string[]) =>
-      run([java, ...steadyJvm, ...options, ...engine, ...program], { timeoutMillis: 300_000 });
+      run(["java", ...steadyJvm, ...options, ...engine, ...program], { timeoutMillis: 300_000 });
     while (outputs.length < rounds && !signal.aborted) {
       outputs.push(await measure(writeAgent(directory)));
       // With two plain engines, any difference comes from the benchmark itself.

@@ -100,5 +100,4 @@ export const archiveErrors = {
 } satisfies Record<string, Problem>;
 
 export type RefusalReason =
-  | keyof typeof archiveErrors
-  | Extract<BlockReason, "NotEnoughMemory" | "SnapshotIncomplete" | "UnwrittenEntries">;
+  keyof typeof archiveErrors | Extract<BlockReason, "NotEnoughMemory" | "SnapshotIncomplete" | "UnwrittenEntries">;

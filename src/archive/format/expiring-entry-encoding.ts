@@ -27,7 +27,7 @@ export function decodeExpiring(file: string, { key, value }: RawEntry): Expiring
 /** @throws DamagedFileError */
 export function requireLifetimes(file: string, entries: PackedEntries): void {
   const view = toDataView(entries.frames);
-  for (const places = entries.places(); places.next(); ) {
+  for (const places = entries.places(); places.next();) {
     const { valueStart, valueEnd } = places;
     if (!hasLifetime(view, valueStart, valueEnd)) throw damage(file, entries.frames.subarray(valueStart, valueEnd));
   }

@@ -66,7 +66,7 @@ async function* readVerifiedParts(file: FileHandle, path: string, expected: File
 
 async function readRange(file: FileHandle, path: string, at: number, length: number): Promise<Buffer> {
   const bytes = Buffer.allocUnsafeSlow(length);
-  for (let read = 0; read < length; ) {
+  for (let read = 0; read < length;) {
     const { bytesRead } = await file.read(bytes, read, length - read, at + read).catch((error: unknown) => {
       throw ioError(path, "cannot be read", error);
     });

@@ -5,7 +5,6 @@ import {
   type RestoreSourceKind,
   restoreSourceKinds,
 } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
-import { groupBy } from "../../lib/group-by.ts";
 import type { Option } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
 import type { FoundCopy } from "./run-backup-listing-job.ts";
@@ -36,7 +35,7 @@ export function parsePlace(given: string | undefined): RestoreSourceKind | undef
  * without a readable manifest come last.
  */
 export function buildCatalog(found: readonly FoundCopy[]): CatalogEntry[] {
-  const groups = [...groupBy(found, ({ number, nonce }) => `${number}-${nonce}`).values()];
+  const groups = [...Map.groupBy(found, ({ number, nonce }) => `${number}-${nonce}`).values()];
   const entries = groups.flatMap((copies) => {
     const best = copies.find(({ content }) => content) ?? copies[0];
     return best ? [{ kind: best.kind, number: best.number, nonce: best.nonce, content: best.content, copies }] : [];

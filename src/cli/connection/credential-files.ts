@@ -49,8 +49,6 @@ const systemBundles = [
 /** Returns Node's CAs and those of the operating system, which kubectl trusts if the kubeconfig names none. */
 export function readSystemAuthorities({ SSL_CERT_FILE: bundle, NODE_EXTRA_CA_CERTS: extra }: Environment): string[] {
   const files = [bundle || systemBundles.find((file) => existsSync(file)), extra];
-  // Only Node 22.15 and newer can read the certificate stores of macOS and Windows.
-  const stored = (tls as { getCACertificates?(type: "system"): string[] }).getCACertificates?.("system") ?? [];
   const read = files.flatMap((file) => (file && existsSync(file) ? readFileSync(file, "utf8") : []));
-  return [...tls.rootCertificates, ...stored, ...read];
+  return [...tls.rootCertificates, ...tls.getCACertificates("system"), ...read];
 }

@@ -53,8 +53,7 @@ export async function listJetJobsOf({ client }: Session, { metadata }: JetCluste
 }
 
 export type NamedObject =
-  | { readonly cluster: JetCluster; readonly job?: undefined }
-  | { readonly job: JetJob; readonly cluster?: undefined };
+  { readonly cluster: JetCluster; readonly job?: undefined } | { readonly job: JetJob; readonly cluster?: undefined };
 
 /**
  * Reads the object that `NAME` or `TYPE/NAME` refers to. A name without a type means a JetJob only if no JetCluster has

@@ -54,7 +54,7 @@ export async function runShell(shell: Shell): Promise<void> {
     else if (typed === "" && /^\s*(exit|quit|\\q)[\s;]*$/i.test(line)) break;
     else {
       running = new AbortController();
-      // Node 24 separates the lines of a recalled statement with carriage returns.
+      // Node separates the lines of a recalled statement with carriage returns.
       const text = `${typed}${line.replaceAll("\r", "\n")}\n`;
       remember(text, typed);
       const incomplete = await tryInput(shell, text, running.signal);

@@ -87,7 +87,7 @@ async function sendParts(
   try {
     const left = [...parts];
     show(left);
-    for (let count = 1; left.length > 0 && !canceled.signal.aborted; ) {
+    for (let count = 1; left.length > 0 && !canceled.signal.aborted;) {
       const batch = left.splice(0, count);
       const startedAt = performance.now();
       await ask((engine) => reserveAndWrite(engine, id, batch));

@@ -1,7 +1,6 @@
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { objectKey } from "../../kube/resource-types.ts";
-import { groupBy } from "../../lib/group-by.ts";
 import { sameJson } from "../../lib/same-json.ts";
 import { markOutdated } from "../../views/outdated-status.ts";
 import type { OverviewMessage, OverviewRow } from "../api-types.ts";
@@ -27,7 +26,7 @@ export function createOverviewRows({ catalog, api }: PageSources): () => Rows {
     const byKey = new Map(
       clusters.objects.list().map((each) => [objectKey(each.metadata.namespace, each.metadata.name), verified(each)]),
     );
-    const jobsByKey = groupBy(jetJobs.objects.list().map(verified), ({ metadata, spec }) =>
+    const jobsByKey = Map.groupBy(jetJobs.objects.list().map(verified), ({ metadata, spec }) =>
       objectKey(metadata.namespace, spec.cluster),
     );
     const entries = [...new Set([...byKey.keys(), ...jobsByKey.keys()])].map((key) => {

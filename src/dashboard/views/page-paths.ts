@@ -7,8 +7,7 @@ export interface ObjectName {
 
 /** A JetJob by its name, or any job by its cluster's name and its ID. */
 export type JobAddress =
-  | ({ readonly page: "jetJob" } & ObjectName)
-  | ({ readonly page: "engineJob"; readonly id: string } & ObjectName);
+  ({ readonly page: "jetJob" } & ObjectName) | ({ readonly page: "engineJob"; readonly id: string } & ObjectName);
 
 export type PageAddress = { readonly page: "overview" } | ({ readonly page: "cluster" } & ObjectName) | JobAddress;
 

@@ -21,7 +21,7 @@ export async function* readJournal(source: JournalSource, batchBytes: number): A
   for (const [partition, { oldest, next: end }] of bounds.entries()) {
     const empty = { partition, firstSequence: end, events: [], replaces: true };
     if (oldest === end && end > 0n) yield empty;
-    for (let from = oldest; from < end; ) {
+    for (let from = oldest; from < end;) {
       const count = sizer.nextCount(Math.min(maxEventsPerPart, Number(end - from)));
       const { events, next } = await channelFor(partition).request(journalEvents(name, { partition, from, count }));
       // The remaining events have expired in the meantime.

@@ -1,7 +1,6 @@
 /** Reads the item counts, queue sizes and watermark lag of each processor of a running job. */
 
 import { type JobSample, type ProcessorSample, type WatermarkLag, worstLag } from "../../hazelcast/job-sample.ts";
-import { groupBy } from "../../lib/group-by.ts";
 import { type JobId, parseJobId } from "../jobs/job-id.ts";
 import type { ProtocolSession } from "../protocol/authenticated-session.ts";
 import { jobMetrics } from "../protocol/messages/cluster-and-jobs.ts";
@@ -47,7 +46,7 @@ export function parseJobSample(data: Buffer, serverVersion: string): JobSample |
   const executionId = members.flatMap(({ measurements }) => measurements)[0]?.tags.get("exec");
   if (executionId === undefined) return undefined;
   const processors = members.flatMap(({ collectedAt, measurements }) => {
-    const byProcessor = groupBy(measurements, ({ tags }) => `${tags.get("proc")} ${tags.get("vertex")}`);
+    const byProcessor = Map.groupBy(measurements, ({ tags }) => `${tags.get("proc")} ${tags.get("vertex")}`);
     return [...byProcessor.values()].map((own) => processorSample(own, collectedAt));
   });
   const queuesMeasured = isPlatform(serverVersion) ? "BeforeDraining" : "AfterDraining";

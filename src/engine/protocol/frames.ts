@@ -196,7 +196,7 @@ export class MessageReader {
 /** Splits a message from `MessageReader`, or the tail of one, into frames. */
 export function splitFrames(message: Buffer): Frame[] {
   const frames: Frame[] = [];
-  for (let at = 0; at < message.length; ) {
+  for (let at = 0; at < message.length;) {
     const end = at + message.readInt32LE(at);
     frames.push({ flags: message.readUInt16LE(at + 4), content: message.subarray(at + headerBytes, end) });
     at = end;

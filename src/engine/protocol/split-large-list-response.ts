@@ -51,7 +51,7 @@ export class ListSplitter {
   push(chunk: Buffer): Buffer[] {
     const lists: Buffer[] = [];
     // Any data after the response consists of responses to pings, and is ignored.
-    for (let at = 0; at < chunk.length && !this.isComplete; ) {
+    for (let at = 0; at < chunk.length && !this.isComplete;) {
       if (this.#left === undefined) at = this.#readHeader(chunk, at);
       if (this.#left === undefined) break;
       const end = Math.min(at + this.#left, chunk.length);

@@ -34,7 +34,7 @@ export async function* sampleEntries(
   limit: number,
 ): AsyncGenerator<RawEntry> {
   const unread = Array.from({ length: partitionCount }, (_, partition) => ({ partition, pointers: firstPointers }));
-  for (let missing = limit; missing > 0 && unread.length > 0; ) {
+  for (let missing = limit; missing > 0 && unread.length > 0;) {
     const positions = unread.splice(0, parallelRequests);
     const count = Math.min(maxEntriesPerRequest, Math.ceil(missing / parallelRequests));
     const batches = await send(

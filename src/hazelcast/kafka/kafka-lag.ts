@@ -1,7 +1,6 @@
 /** The lag of a job's Kafka sources, as the agent's `KafkaLagMetrics` class publishes it. */
 
 import { formatCount } from "../../lib/format-numbers.ts";
-import { groupBy } from "../../lib/group-by.ts";
 import { withoutSecrets } from "../../lib/mask-secrets.ts";
 import { truncateText } from "../../lib/truncate-text-and-format-time.ts";
 import type { ProcessorSample } from "../job-sample.ts";
@@ -24,10 +23,11 @@ export function kafkaLags(processors: readonly ProcessorSample[]): SourceLag[] |
   // A part of the lag would make the job look better than it is.
   const isPartial = processors.some(({ kafkaLag }) => kafkaLag === "NotMeasured");
   const measured = processors.filter(({ kafkaLag }) => (isPartial ? kafkaLag === "NoAnswer" : kafkaLag !== undefined));
-  const lags = [...groupBy(measured, ({ vertex }) => truncateText(withoutSecrets(vertex), 200))].map(([source, own]) =>
-    own.some(({ kafkaLag }) => kafkaLag === "NoAnswer")
-      ? { source }
-      : { source, records: own.reduce((sum, { kafkaLag }) => sum + Number(kafkaLag), 0) },
+  const lags = [...Map.groupBy(measured, ({ vertex }) => truncateText(withoutSecrets(vertex), 200))].map(
+    ([source, own]) =>
+      own.some(({ kafkaLag }) => kafkaLag === "NoAnswer")
+        ? { source }
+        : { source, records: own.reduce((sum, { kafkaLag }) => sum + Number(kafkaLag), 0) },
   );
   return lags.length > 0 ? lags.sort((a, b) => (a.source < b.source ? -1 : 1)).slice(0, maxKafkaSources) : undefined;
 }

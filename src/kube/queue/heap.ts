@@ -13,7 +13,7 @@ export function createHeap<T>(before: (a: T, b: T) => boolean): Heap<T> {
     [items[a], items[b]] = [items[b] as T, items[a] as T];
   };
   const sinkFrom = (start: number) => {
-    for (let at = start; ; ) {
+    for (let at = start; ;) {
       const left = 2 * at + 1;
       const right = 2 * at + 2;
       let least = at;
@@ -27,7 +27,7 @@ export function createHeap<T>(before: (a: T, b: T) => boolean): Heap<T> {
   return {
     push(item) {
       items.push(item);
-      for (let at = items.length - 1; at > 0; ) {
+      for (let at = items.length - 1; at > 0;) {
         const parent = (at - 1) >> 1;
         if (!isBefore(at, parent)) return;
         swap(at, parent);

@@ -1,7 +1,4 @@
-/**
- * Installs the programs outside the checkout, as users do. It runs them on the machine's own Node instead of the one
- * that the project installs for its scripts. That is Node 20 on the machines that the README describes.
- */
+/** Installs the programs outside the checkout, as users do. */
 import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -20,7 +17,6 @@ import { disposableSpec, testedCluster } from "../support/members/jet-clusters.t
 import { startOperatorProcess } from "../support/operator/operator-process.ts";
 
 const repository = join(import.meta.dirname, "../../..");
-const machinePath = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => !folder.includes("node_modules"));
 
 let work: string;
 beforeAll(async () => {
@@ -32,7 +28,7 @@ afterAll(() => rmSync(work, { recursive: true, force: true }));
 
 /** Returns the options for running commands in this folder, with the programs that npm installed there on the PATH. */
 function shellIn(folder: string) {
-  const PATH = [join(folder, "node_modules", ".bin"), dirname(binary("kubectl")), ...machinePath].join(delimiter);
+  const PATH = [join(folder, "node_modules", ".bin"), dirname(binary("kubectl")), process.env["PATH"]].join(delimiter);
   return { cwd: folder, env: { PATH, KUBECONFIG: clusterHost.kubeconfigPath }, timeoutMillis: 600_000 };
 }
 

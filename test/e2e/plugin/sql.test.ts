@@ -25,9 +25,8 @@ import type { Release } from "../support/operator/operator-release.ts";
 
 const cluster = testedCluster("jet-e2e-sql", "orders");
 const cwd = mkdtempSync(join(tmpdir(), "sql-"));
-const machinePath = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => !folder.includes("node_modules"));
 const env = {
-  PATH: [join(cwd, "node_modules/.bin"), dirname(binary("kubectl")), ...machinePath].join(delimiter),
+  PATH: [join(cwd, "node_modules/.bin"), dirname(binary("kubectl")), process.env["PATH"]].join(delimiter),
   KUBECONFIG: clusterHost.kubeconfigPath,
 };
 let operator: Release | undefined;

@@ -27,7 +27,10 @@ export async function recordLoadedClasses(
 ): Promise<string> {
   const classes = join(work, "training");
   const list = join(work, "classes.txt");
-  await run(["javac", "-proc:none", "-d", classes, "-cp", jars.join(":"), trainingRun], buildTimeout);
+  await run(
+    ["javac", "--release", "17", "-proc:none", "-d", classes, "-cp", jars.join(":"), trainingRun],
+    buildTimeout,
+  );
   const java = [...javaCommand, "-XX:TieredStopAtLevel=1", `-XX:DumpLoadedClassList=${list}`];
   await run(inNetworkNamespace([...java, "-cp", [...jars, classes].join(":"), "TrainingRun"]), buildTimeout);
   return list;

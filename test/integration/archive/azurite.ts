@@ -16,7 +16,7 @@ export const azureAccount = { name: "shop", key: btoa("the key of the test accou
 export function installedAzurite(): Promise<string> {
   return cachedPath("azurite", version, "", async (target) => {
     mkdirSync(target);
-    const options = ["--ignore-scripts", "--no-audit", "--no-fund", "--workspaces=false", `--prefix=${target}`];
+    const options = ["--ignore-scripts", "--no-audit", "--no-fund", `--prefix=${target}`];
     await run(["npm", "install", ...options, `azurite@${version}`], { timeoutMillis: 600_000 });
   });
 }

@@ -1,5 +1,5 @@
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { enginesToTest } from "../engine/members.ts";
 import { shopJar, sqlJar } from "./shop-classes.ts";
@@ -92,7 +92,7 @@ describe.each(enginesToTest())("combinations of settings on %s", (version) => {
   const hasSql = !version.startsWith("4.");
 
   test.each(Array.from({ length: rounds }, (_, round) => seed + round))("seed %i", async (roundSeed) => {
-    const sample = fc.sample(structure, { seed: roundSeed, numRuns: structuresPerRound });
+    const sample = await fc.sample(structure, { seed: roundSeed, numRuns: structuresPerRound });
     const structures = sample.map((each, at): Structure => ({ ...each, name: `s${at}` }));
     const settings = {
       version,

@@ -5,7 +5,7 @@
 
 import process from "node:process";
 import type { V1ConfigMap, V1Job, V1StatefulSet } from "@kubernetes/client-node";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { jetClusterResource } from "../../../src/api/jetcluster/group-version-resource.ts";
 import { annotation, fieldManager } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
@@ -71,7 +71,7 @@ type Texts = Readonly<Record<"job" | "sql" | "map" | "error", string>>;
 
 const filter = { job: "a&b", sql: "SINK INTO nums SELECT v, v FROM t WHERE v > 5", map: "<m>", error: "at Job.<init>" };
 const forAnyTexts = (check: (texts: Texts) => Promise<void>) =>
-  fc.assert(fc.asyncProperty(texts, check), {
+  fc.assert(fc.property(texts, check), {
     seed: Number(seed),
     numRuns: 15,
     examples: [[filter]],

@@ -2,7 +2,7 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { maskFunctionScript } from "../../../src/jetcluster/core/desired/engine-config/inject-config-secrets.ts";
 import { partsDirectory } from "../../../src/lib/pod-template-fragment.ts";
@@ -17,12 +17,12 @@ function runMaskScript(first: string, second: string, input: string): string {
   return execFileSync("bash", ["-c", script], { input, encoding: "utf8" });
 }
 
-test("masks a value with shell metacharacters, with any line ending, and when it contains another value", () => {
+test("masks a value with shell metacharacters, with any line ending, and when it contains another value", async () => {
   const value = fc.string({ unit: fc.constantFrom(..."ab?[]\\/&$`'\"%#!(){}-ä"), minLength: 4 });
   const maskingProperty = fc.property(value, fc.constantFrom("", "\n", "\r\n"), (secret, end) => {
     expect(runMaskScript(secret + end, `${secret}*X`, `  <${secret}> <${secret}*X>\nEND`)).toBe("  <***> <***>\nEND\n");
   });
-  fc.assert(maskingProperty, { seed: 25, numRuns: 60 });
+  await fc.assert(maskingProperty, { seed: 25, numRuns: 60 });
 });
 
 test("masks each line of a multiline value separately, and ignores an empty value", () => {

@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createJobLoadClient } from "../../../src/engine/metrics/job-load-client.ts";
-import { newestEngineJdk } from "../../images/jdk.ts";
 import { heapClient, signal } from "./measure-members.ts";
 import { clusterName, startCluster } from "./members.ts";
 
@@ -35,8 +34,7 @@ test.each([
       "-XX:TieredStopAtLevel=1",
       `-Xlog:gc,gc+phases:${log}`,
     ];
-    const javaProgram = (await newestEngineJdk()).java;
-    await using cluster = await startCluster({ version: "5.7.0", size: 1, heap: "400m", javaOptions, javaProgram });
+    await using cluster = await startCluster({ version: "5.7.0", size: 1, heap: "400m", javaOptions });
     const member = cluster.members[0]!;
     const target = { address: member.address, clusterName };
     await member.command("large list data 100");

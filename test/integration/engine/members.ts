@@ -80,8 +80,6 @@ export interface ClusterOptions {
   readonly sections?: Readonly<Record<string, object>>;
   /** JVM options for the compiler and the garbage collector. The default favors startup time over throughput. */
   readonly javaOptions?: readonly string[];
-  /** The `java` program. Defaults to the machine's. */
-  readonly javaProgram?: string;
   /** Whether the members load the operator's Java agent, as they do in pods. Defaults to true. */
   readonly agent?: boolean;
   /** How long each member may take to start. Defaults to two minutes. */
@@ -104,12 +102,7 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
   let next = 1;
   const add = async (host = `${network}.${next++}`, own = sections) => {
     rmSync(join(directory, host), { recursive: true, force: true });
-    const java = [
-      options.javaProgram ?? "java",
-      ...javaFlags(host, heap, join(directory, host)),
-      ...agentOptions,
-      ...javaOptions,
-    ];
+    const java = ["java", ...javaFlags(host, heap, join(directory, host)), ...agentOptions, ...javaOptions];
     const member = await startMember({
       name,
       host,

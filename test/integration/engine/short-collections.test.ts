@@ -1,6 +1,5 @@
 import { expect, test } from "vitest";
 import type { CollectionKind } from "../../../src/engine/metrics/heap-client.ts";
-import { newestEngineJdk } from "../../images/jdk.ts";
 import { eventually } from "./eventually.ts";
 import { heapClient, signal } from "./measure-members.ts";
 import { clusterName, startCluster } from "./members.ts";
@@ -13,8 +12,7 @@ test("a concurrent cycle removes old garbage that a young collection leaves, wit
     "-XX:MaxTenuringThreshold=0",
     "-XX:TieredStopAtLevel=1",
   ];
-  const javaProgram = (await newestEngineJdk()).java;
-  await using cluster = await startCluster({ version: "5.7.0", size: 1, heap: "900m", javaOptions, javaProgram });
+  await using cluster = await startCluster({ version: "5.7.0", size: 1, heap: "900m", javaOptions });
   const member = cluster.members[0]!;
   const target = { address: member.address, clusterName };
   const megabytesAfter = async (kind: CollectionKind) => {

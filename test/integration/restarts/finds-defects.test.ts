@@ -1,6 +1,6 @@
 /** Shows that the generator is strong enough: with one duty off, its first 2,000 cases find each of the engine's main defects. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import type { Case } from "../../restarts/cases.ts";
 import { cases } from "../../restarts/generate.ts";
@@ -15,7 +15,7 @@ const rig = await startRig(version);
 afterAll(() => rig[Symbol.asyncDispose]());
 await rig.send({ do: "resize", members: 2 });
 
-const generated = fc.sample(cases(version), { numRuns: 2_000, seed: 1, unbiased: true });
+const generated = await fc.sample(fc.noBias(cases(version)), { numRuns: 2_000, seed: 1 });
 
 /** Each filter saves time, and leaves out the cases that another defect of the same duty would fail. */
 const defects: readonly { defect: string; duty: string; isCandidate: (testCase: Case) => boolean }[] = [

@@ -1,7 +1,7 @@
 /** Compares the results of generated jobs, with and without restarts, with a plain calculation. */
 
 import process from "node:process";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, onTestFailed, onTestFinished, test } from "vitest";
 import { type Case, type Job, steps } from "../../restarts/cases.ts";
 import { excludedProcessors } from "../../restarts/excluded-processors.ts";
@@ -108,7 +108,7 @@ describe.each(enginesToTest())("on %s", (version) => {
     const counts = { cases: 0, withWarning: 0, withNamedDifference: 0 };
     let shrinkUntil = Number.POSITIVE_INFINITY;
     for (const members of [3, 2, 1]) {
-      const property = fc.asyncProperty(cases(version), async (testCase) => {
+      const property = fc.property(cases(version), async (testCase) => {
         // A race fails only some attempts, so its shrinking could take hours.
         if (Date.now() > shrinkUntil) return;
         const earlierLimit = shrinkUntil;
@@ -123,7 +123,7 @@ describe.each(enginesToTest())("on %s", (version) => {
         if (differences.length > 0) counts.withNamedDifference++;
       });
       const numRuns = Math.ceil(Number(total) / 3);
-      await fc.assert(property, { numRuns, seed: Number(seed) * 10 + members, unbiased: true });
+      await fc.assert(property, { numRuns, seed: Number(seed) * 10 + members, plugins: [fc.unbiased()] });
     }
     console.log(version, counts);
     // A launcher that warned of everything would pass the cases. The shares are about 0.2 and 0.05.

@@ -32,7 +32,7 @@ export async function checkConvergence(world: JobWorld): Promise<void> {
     if (!byOperator(commit) || refreshesLastSnapshot(commit)) return;
     lastWrite = { at: base.timeline.now, what: `${commit.resource.plural}/${commit.object.metadata.name}` };
   });
-  for (let restingSince = base.timeline.now; !base.violation; ) {
+  for (let restingSince = base.timeline.now; !base.violation;) {
     await base.timeline.advance(checkIntervalMillis);
     const { now } = base.timeline;
     followRemedies(world);

@@ -472,7 +472,7 @@ export class ArchiveProgram {
     const ids = Object.keys(executionRecordsIn(generation));
     const { timeline } = this.#parts.engine;
     scanJobRecords(this.#parts.engine, this.#requireSingleView().subcluster);
-    for (const until = timeline.now + takeoverTimeoutMillis; ; ) {
+    for (const until = timeline.now + takeoverTimeoutMillis; ;) {
       const listed = this.#requireSingleView().subcluster.jobs.all();
       const other = listed.find((job) => !ids.includes(job.id));
       if (other && !this.#parts.bend.intoAnyCluster) throw new ProgramAborted(`there is job ${other.id}`);

@@ -1,17 +1,17 @@
 import { describe, expect, test } from "vitest";
-import { type Machine, missingJavaPackages, missingPrerequisites } from "../../cluster/prerequisites.ts";
+import { type Machine, missingPrerequisites } from "../../cluster/prerequisites.ts";
 
-const requiredPrograms = ["go", "jlink", "mvn", "objcopy", "apt-get"];
+const requiredPrograms = ["go", "jlink", "mvn", "apt-get"];
 
 interface MachineOptions {
   readonly platform?: string;
   readonly extra?: readonly string[];
   readonly root?: boolean;
   readonly without?: readonly string[];
-  /** The version output of `go` and `jlink`. */
+  /** The version output of `go`, `jlink` and `mvn`. */
   readonly go?: string;
   readonly jlink?: string;
-  readonly "apt-cache"?: string;
+  readonly mvn?: string;
 }
 
 function machine({
@@ -22,8 +22,9 @@ function machine({
   ...versions
 }: MachineOptions = {}): Machine {
   const versionOutput: Record<string, string> = {
-    go: "go version go1.25.0 linux/amd64",
-    jlink: "17.0.15",
+    go: "go version go1.27.0 linux/amd64",
+    jlink: "25.0.3",
+    mvn: "Apache Maven 3.10.3",
     ...versions,
   };
   return {
@@ -52,30 +53,20 @@ describe("the prerequisites of the test cluster", () => {
   });
 
   test.each([
-    ["Go 1.24", { go: "go version go1.24.9 linux/amd64" }, /^Go 1\.25 or newer \(go in PATH is 1\.24\.9\), to build/],
-    ["a JDK 11", { jlink: "11.0.27" }, /^a JDK 17 or newer .*\(jlink in PATH is 11\.0\.27\)/],
-    ["a Go that fails", { go: "" }, /^Go 1\.25 or newer \("go version" tells no version\)/],
+    ["Go 1.24", { go: "go version go1.24.9 linux/amd64" }, /^Go 1\.27 or newer \(go in PATH is 1\.24\.9\), to build/],
+    ["a JDK 11", { jlink: "11.0.27" }, /^a JDK 25 or newer .*\(jlink in PATH is 11\.0\.27\)/],
+    ["Maven 3.9", { mvn: "Apache Maven 3.9.16" }, /^Maven 3\.10 or newer \(mvn in PATH is 3\.9\.16\)/],
+    ["a Go that fails", { go: "" }, /^Go 1\.27 or newer \("go version" tells no version\)/],
   ])("reports %s as too old or broken", async (_, options, message) => {
     expect(await missingPrerequisites(machine(options))).toEqual([expect.stringMatching(message)]);
   });
 
-  test.each(["go version go1.26 linux/amd64", "go version go2.0.1 linux/amd64"])(
+  test.each(["go version go1.28 linux/amd64", "go version go2.0.1 linux/amd64"])(
     "accepts a newer version: %s",
     async (go) => {
       expect(await missingPrerequisites(machine({ go, jlink: "25" }))).toEqual([]);
     },
   );
-
-  test.each([
-    [[], "", []],
-    [["mvn"], "", ["maven"]],
-    [["jlink", "mvn"], "openjdk-17-jdk-headless | 17.0.15", ["openjdk-17-jdk-headless", "maven"]],
-    [["jlink", "objcopy"], "", ["default-jdk-headless", "binutils"]],
-  ])("installs %j instead of reporting them, if apt offers %j", async (without, offered, packages) => {
-    const fresh = machine({ without, "apt-cache": offered });
-    expect(await missingPrerequisites(fresh)).toEqual([]);
-    expect(await missingJavaPackages(fresh)).toEqual(packages);
-  });
 
   test("does not require Go when micromamba can install Kubernetes", async () => {
     expect(await missingPrerequisites(machine({ without: ["go"], extra: ["micromamba"] }))).toEqual([]);
@@ -89,6 +80,6 @@ describe("the prerequisites of the test cluster", () => {
   });
 
   test("reports all missing prerequisites at once", async () => {
-    expect(await missingPrerequisites(machine({ root: false, without: requiredPrograms }))).toHaveLength(3);
+    expect(await missingPrerequisites(machine({ root: false, without: requiredPrograms }))).toHaveLength(5);
   });
 });

@@ -2,7 +2,7 @@
 
 import { cpSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ArchiveError } from "../../../src/archive/format/errors.ts";
 import { encodeManifest, manifestDigest } from "../../../src/archive/format/manifest.ts";
@@ -71,8 +71,8 @@ const buckets = histories("abandoned", "foreign", "extra").map((history) =>
   }),
 );
 
-test("a recovery from the bucket returns the same copy, or asks", () => {
-  fc.assert(
+test("a recovery from the bucket returns the same copy, or asks", async () => {
+  await fc.assert(
     fc.property(buckets, (bucket) => {
       const { chosen, rival } = choose(bucket, { kind: "recovery" });
       if (chosen && !rival) expect(release.chooseDownload("bucket", bucket, undefined).chosen).toBe(chosen);
@@ -81,8 +81,8 @@ test("a recovery from the bucket returns the same copy, or asks", () => {
   );
 });
 
-test("an upload deletes nothing more", () => {
-  fc.assert(
+test("an upload deletes nothing more", async () => {
+  await fc.assert(
     fc.property(buckets, limits, (bucket, retention) => {
       const { nonce: added, kind, isStop } = bucket[0]!;
       const now = Date.now();
@@ -139,7 +139,7 @@ async function pruneAsReleased(task: BackupTask | SaveTask, added: VolumeCopy): 
 
 test("a save or a backup deletes nothing more on the volume", { timeout: 300_000 }, async () => {
   await fc.assert(
-    fc.asyncProperty(volumes, limits, async (history, { days, ...retention }) => {
+    fc.property(volumes, limits, async (history, { days, ...retention }) => {
       const added = history.at(-1)!;
       const [directory, released] = [await freshVolume(parent), await freshVolume(parent)];
       await claimDirectory(join(directory, "backups"), owner);

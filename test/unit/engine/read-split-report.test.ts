@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MalformedError } from "../../../src/engine/protocol/errors.ts";
 import { parseSplitReport } from "../../../src/engine/read-split-report.ts";
@@ -9,10 +9,10 @@ test("reads the agent's report, and ignores what a later agent adds", () => {
   expect(parseSplitReport(undefined)).toBeUndefined();
 });
 
-test("rejects any other text, and times that are no dates", () => {
+test("rejects any other text, and times that are no dates", async () => {
   const outOfRange = fc
     .integer({ min: 1e15, max: 9e15 })
     .map((until) => JSON.stringify({ isMerging: false, suspects: [], lastSplit: { since: 0, until } }));
   const isRejected = (text: string) => void expect(() => parseSplitReport(text)).toThrow(MalformedError);
-  fc.assert(fc.property(fc.oneof(fc.string(), fc.json(), outOfRange), isRejected), { seed: 1 });
+  await fc.assert(fc.property(fc.oneof(fc.string(), fc.json(), outOfRange), isRejected), { seed: 1 });
 });

@@ -1,9 +1,9 @@
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { sameJson } from "../../../src/lib/same-json.ts";
 
-test("treats two values as equal exactly when they are equal after a JSON round trip", () => {
+test("treats two values as equal exactly when they are equal after a JSON round trip", async () => {
   const key = fc.constantFrom("a", "b", "0", "constructor");
   const value = fc.object({
     key,
@@ -16,5 +16,5 @@ test("treats two values as equal exactly when they are equal after a JSON round 
     expect(sameJson(a, b)).toBe(isDeepStrictEqual(roundTrip(a), roundTrip(b)));
     expect([sameJson(a, roundTrip(a)), sameJson(roundTrip(a), a)]).toEqual([true, true]);
   });
-  fc.assert(agrees, { numRuns: 3_000, seed: 23 });
+  await fc.assert(agrees, { numRuns: 3_000, seed: 23 });
 });

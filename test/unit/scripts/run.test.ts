@@ -15,12 +15,7 @@ let bin: string;
 beforeAll(() => {
   clone = mkdtempSync(join(tmpdir(), "jet-fresh-clone-"));
   bin = join(clone, "bin");
-  for (const file of [
-    "scripts/run.mjs",
-    "test/cluster/needed-programs.json",
-    "package-lock.json",
-    "scripts/node/package.json",
-  ]) {
+  for (const file of ["scripts/run.mjs", "test/cluster/needed-programs.json", "package-lock.json"]) {
     cpSync(join(root, file), join(clone, file));
   }
   mkdirSync(bin);
@@ -46,7 +41,7 @@ function runTask(...task: string[]): Promise<{ readonly code: unknown; readonly 
 /** The expected missing prerequisite. On an unsupported platform, only the platform is reported. */
 const missingPrerequisite =
   process.platform === "linux" && process.arch === "x64"
-    ? "Go 1.25 or newer (go not found in PATH), to build Kubernetes from source"
+    ? "Go 1.27 or newer (go not found in PATH), to build Kubernetes from source"
     : "Linux on x86-64";
 
 test.each([["demo"], ["test:cluster"], ["cluster", "up"]])(
@@ -56,7 +51,6 @@ test.each([["demo"], ["test:cluster"], ["cluster", "up"]])(
     expect(code).toBe(2);
     expect(output).toContain("This machine lacks:");
     expect(output).toContain(missingPrerequisite);
-    expect(output).not.toContain("jlink");
     expect(output).not.toContain("packages are installed");
   },
 );
@@ -78,10 +72,7 @@ test("prepare installs the packages in a fresh clone, but not at the end of npm'
 
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as { scripts: Record<string, string> };
 
-test.each(Object.entries(scripts))(
-  "npm run %s starts in a fresh clone, with any installed Node version",
-  async (name, line) => {
-    expect(line).toBe(`node scripts/run.mjs ${name}`);
-    expect((await runTask(name)).output).not.toContain("unknown task");
-  },
-);
+test.each(Object.entries(scripts))("npm run %s starts in a fresh clone", async (name, line) => {
+  expect(line).toBe(`node scripts/run.mjs ${name}`);
+  expect((await runTask(name)).output).not.toContain("unknown task");
+});

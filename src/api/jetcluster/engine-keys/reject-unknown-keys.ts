@@ -1,4 +1,3 @@
-import { groupBy } from "../../../lib/group-by.ts";
 import type { Rule } from "../../common/reusable-field-schemas.ts";
 import { celHasPath, celIdentifier, celKeyValue, celSpellings, fieldPath } from "./cel-expressions.ts";
 import type { KeyTable } from "./key-change-policy-types.ts";
@@ -34,7 +33,7 @@ export function unknownKeyRules(filePath: readonly string[], keys: KeyTable): Ru
  */
 function misspellingMessage(path: readonly string[], misspellings: readonly Misspelling[], otherwise: string): string {
   if (misspellings.length === 0) return otherwise;
-  const texts = [...groupBy(misspellings, ({ correction }) => correction)].map(([advice, spellings]) => {
+  const texts = [...Map.groupBy(misspellings, ({ correction }) => correction)].map(([advice, spellings]) => {
     const found = spellings.map(({ name }) => `has(s.${celIdentifier(name)})`).join(" || ");
     return `${found} ? '${path.join(".")}: ${advice.replaceAll("'", "\\'")}' : `;
   });

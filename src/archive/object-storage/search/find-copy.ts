@@ -29,7 +29,7 @@ export async function findCopy(task: Search, signal: AbortSignal): Promise<Searc
   const skips = new Map<Copy | string, string>();
   // Damage is reported for each place, but a newer copy counts as skipped only if neither place has a good one.
   const keyOf = (copy: Copy) => (looksBack ? copy : copy.nonce);
-  for (let untried = copies; ; ) {
+  for (let untried = copies; ;) {
     const { chosen, skipped } = choose(untried, { ...task, now: Date.now() });
     for (const skip of skipped) skips.set(keyOf(skip.copy), describeSkip(skip));
     if (chosen?.content.kind !== "complete") break;

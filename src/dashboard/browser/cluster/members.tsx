@@ -1,5 +1,4 @@
 import { formatCount } from "../../../lib/format-numbers.ts";
-import { groupBy } from "../../../lib/group-by.ts";
 import type { MemberView, Part, Severity } from "../../api-types.ts";
 import { Icon } from "../components/icon.tsx";
 import { Panel } from "../components/panel.tsx";
@@ -31,7 +30,7 @@ export function MembersPanel({ members, pods }: MembersProps) {
 }
 
 function sortedGroups(members: readonly MemberView[], keyOf: (member: MemberView) => string | undefined) {
-  return [...groupBy(members, (member) => keyOf(member) ?? "")].sort(([a], [b]) => a.localeCompare(b));
+  return [...Map.groupBy(members, (member) => keyOf(member) ?? "")].sort(([a], [b]) => a.localeCompare(b));
 }
 
 function Zone({ name, members }: { readonly name: string; readonly members: readonly MemberView[] }) {

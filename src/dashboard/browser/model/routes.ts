@@ -7,10 +7,7 @@ export interface ObjectRoute<Page> {
 }
 
 export type Route =
-  | { readonly page: "overview" }
-  | ObjectRoute<"cluster">
-  | ObjectRoute<"job">
-  | { readonly page: "unknown" };
+  { readonly page: "overview" } | ObjectRoute<"cluster"> | ObjectRoute<"job"> | { readonly page: "unknown" };
 
 /** Kubernetes names and job IDs have only these characters, so a path needs no decoding. */
 const segment = "[\\w.-]+";

@@ -35,7 +35,7 @@ async function* readPages({ location, channelFor, sizer }: StructureSource, head
   const tail = await channel.request(ringbufferTail(location));
   const held: OwnedEntries[] = [];
   let leadBytes = 0;
-  for (let sequence = head; sequence <= tail; ) {
+  for (let sequence = head; sequence <= tail;) {
     const { items, next } = await channel.request(ringbufferItems(location, sequence, sizer.nextCount(maxItems)));
     if (items.length === 0) break;
     const first = next - BigInt(items.length);

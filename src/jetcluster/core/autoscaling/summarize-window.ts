@@ -1,7 +1,6 @@
 /** Reduces the last window of samples to the few numbers that decisions use. A window with gaps yields none. */
 
 import type { Bottleneck } from "../../../hazelcast/job-bottleneck.ts";
-import { groupBy } from "../../../lib/group-by.ts";
 import {
   assessByAvailableSignals,
   hasBacklog,
@@ -123,7 +122,7 @@ function classify(
 }
 
 function usualBottleneck(points: readonly LoadPoint[]): Bottleneck | undefined {
-  const groups = groupBy(points, ({ bottleneck }) => `${bottleneck?.limit?.kind} ${bottleneck?.stage}`);
+  const groups = Map.groupBy(points, ({ bottleneck }) => `${bottleneck?.limit?.kind} ${bottleneck?.stage}`);
   return [...groups.values()]
     .sort((a, b) => a.length - b.length)
     .at(-1)

@@ -44,6 +44,7 @@ function stepStatus(assessment: Assessment, running: OperationRecord) {
     return { step, stepStartedAt: recordedAt };
   const reportedAt =
     previous.step === step ? (previous.stepStartedAt ?? recordedAt) : new Date(assessment.context.now).toISOString();
+  // biome-ignore lint/complexity/useMathMinMax: the operands are strings
   return { step, stepStartedAt: reportedAt > recordedAt ? reportedAt : recordedAt };
 }
 

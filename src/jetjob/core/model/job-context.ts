@@ -59,8 +59,7 @@ export function findHelper({ helpers }: JobContext, attempt: number | undefined)
 
 /** A job's own snapshot, or an exported one. */
 export type SnapshotLocation =
-  | { readonly jobId: string; readonly dataMapIndex: number }
-  | { readonly exported: string };
+  { readonly jobId: string; readonly dataMapIndex: number } | { readonly exported: string };
 
 /** Returns the snapshot that the rollout's revision would start from now, or undefined if it would have no state. */
 export function snapshotToCheck(ledger: JobLedger, active: EngineJob | undefined): SnapshotLocation | undefined {

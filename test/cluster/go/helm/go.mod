@@ -1,6 +1,6 @@
 module jet-operator.io/test/cluster/helm
 
-go 1.24.0
+go 1.27.0
 
 require helm.sh/helm/v3 v3.19.5
 

@@ -14,8 +14,9 @@ export type InstalledPlugin = Awaited<ReturnType<typeof installPlugin>>;
 /** Installs the npm package in a temporary folder. It runs on the machine's Node, and not on the one of the project's scripts. */
 export async function installPlugin() {
   const directory = mkdtempSync(join(tmpdir(), "installed-plugin-"));
-  const machinePath = (process.env["PATH"] ?? "").split(delimiter).filter((folder) => !folder.includes("node_modules"));
-  const PATH = [join(directory, "node_modules", ".bin"), dirname(binary("kubectl")), ...machinePath].join(delimiter);
+  const PATH = [join(directory, "node_modules", ".bin"), dirname(binary("kubectl")), process.env["PATH"]].join(
+    delimiter,
+  );
   const shell = { cwd: directory, env: { PATH, KUBECONFIG: clusterHost.kubeconfigPath } };
   await run(
     ["npm", "install", "--prefix=.", "--no-audit", "--no-fund", "--offline", await packNpmPackage(directory)],

@@ -41,6 +41,6 @@ function compressAtLevel(block: Buffer, level: number): Buffer {
 
 function fillBlock(next: () => string | Buffer): Buffer {
   const block = Buffer.alloc(blockBytes);
-  for (let at = 0; at < block.length; ) at += Buffer.from(next()).copy(block, at);
+  for (let at = 0; at < block.length;) at += Buffer.from(next()).copy(block, at);
   return block;
 }

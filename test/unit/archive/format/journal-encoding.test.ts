@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeJournalParts, encodeJournalPart } from "../../../../src/archive/format/journal-encoding.ts";
 import { MalformedError } from "../../../../src/engine/protocol/errors.ts";
@@ -11,14 +11,14 @@ const part = fc.record({
   replaces: fc.constant(true),
 });
 
-test("events keep their numbers wherever a block of the file ends", () => {
+test("events keep their numbers wherever a block of the file ends", async () => {
   const property = fc.property(fc.array(part), fc.nat(30), (parts, cut) => {
     const entries = parts.flatMap(encodeJournalPart);
     expect(decodeJournalParts(entries)).toEqual(parts);
     const blocks = [entries.slice(0, cut), entries.slice(cut)];
     expect(blocks.flatMap(decodeJournalParts).flatMap(encodeJournalPart)).toEqual(entries);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 const event = Buffer.from(["00000001", "00000001aa", "00000002bbcc", "ffffffff"].join(""), "hex");

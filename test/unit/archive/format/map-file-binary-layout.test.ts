@@ -2,7 +2,7 @@ import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { type FileHandle, open } from "node:fs/promises";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test, vi } from "vitest";
 import { ArchiveError } from "../../../../src/archive/format/errors.ts";
 import type { FileTotals } from "../../../../src/archive/format/map-file-binary-layout.ts";
@@ -24,7 +24,7 @@ const options = fc.record({
 describe("a map file", () => {
   test("returns exactly the written entries in order, for any block size", async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(entries, { maxLength: 4 }), options, async (batches, sizes) => {
+      fc.property(fc.array(entries, { maxLength: 4 }), options, async (batches, sizes) => {
         const path = freshPath();
         const writer = await createMapFileWriter(path, header, sizes);
         for (const batch of batches) await writer.add(batch);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseTask } from "../../../../src/archive/job/arguments.ts";
 import { truncateToBytes } from "../../../../src/archive/job/build-job-result.ts";
@@ -17,7 +17,7 @@ const flags = [
 ];
 const parse = (address: string) => parseTask("migrate", [...flags, `--address=${address}`]);
 
-test("reads any host with or without a port", () => {
+test("reads any host with or without a port", async () => {
   const hosts = fc.oneof(
     fc.domain(),
     fc.ipV4(),
@@ -27,7 +27,7 @@ test("reads any host with or without a port", () => {
     const address = `${name.includes(":") ? `[${name}]` : name}${port ? `:${port}` : ""}`;
     expect(parse(address)).toMatchObject({ address: { name, port: port ?? 5701 } });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.for(["old:0", "old:65536", "fd00::1", "tcp://old", "a,b"])("refuses the address %s", (address) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { DamagedFileError } from "../../../../src/archive/format/errors.ts";
 import { decodeExpiring } from "../../../../src/archive/format/expiring-entry-encoding.ts";
@@ -114,21 +114,21 @@ describe("the encoding of an expiring entry", () => {
   const bytes = fc.uint8Array({ maxLength: 40 }).map((array) => Buffer.from(array));
   const millis = fc.integer({ min: 0, max: 2 ** 40 });
 
-  test("survives a round trip", () => {
+  test("survives a round trip", async () => {
     const entry = fc.record({
       key: bytes,
       value: bytes,
       expiry: fc.record({ ttlMillis: millis, maxIdleMillis: millis }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(entry, (given) => {
         expect(decodeExpiring("f", withLifetime(given))).toEqual(given);
       }),
     );
   });
 
-  test("rejects a truncated value and never decodes arbitrary bytes to an out-of-range time", () => {
-    fc.assert(
+  test("rejects a truncated value and never decodes arbitrary bytes to an out-of-range time", async () => {
+    await fc.assert(
       fc.property(bytes, (value) => {
         try {
           const { expiry } = decodeExpiring("f", { key: value, value });

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { zipSync } from "fflate";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { parse } from "yaml";
@@ -215,7 +215,7 @@ CREATE JOB first AS ${sink} WHERE x = 'other'; CREATE JOB second AS SINK INTO c 
     expect([notes, passwordLines]).toEqual([[expect.stringContaining("line 3: the definition is skipped")], []]);
   });
 
-  test("keeps any literal, whatever separates the words", () => {
+  test("keeps any literal, whatever separates the words", async () => {
     const gaps = fc.constantFrom(" ", "\n\t", "/* SINK ; */", " -- AS '\n");
     const property = fc.property(fc.string({ unit: "grapheme" }), gaps, (text, gap) => {
       const statement = `SINK INTO b VALUES ('${text.replaceAll("'", "''")}')`;
@@ -223,10 +223,10 @@ CREATE JOB first AS ${sink} WHERE x = 'other'; CREATE JOB second AS SINK INTO c 
         { name: "j", spec: { sql: { statement } } },
       ]);
     });
-    fc.assert(property, { seed });
+    await fc.assert(property, { seed });
   });
 
-  test("of arbitrary words has a job or gets a usage error", () => {
+  test("of arbitrary words has a job or gets a usage error", async () => {
     const word = fc.constantFrom(
       "CREATE JOB",
       "CREATE MAPPING",
@@ -246,7 +246,7 @@ CREATE JOB first AS ${sink} WHERE x = 'other'; CREATE JOB second AS SINK INTO c 
         return error instanceof UsageError;
       }
     });
-    fc.assert(property, { seed, numRuns: 500 });
+    await fc.assert(property, { seed, numRuns: 500 });
   });
 });
 

@@ -1,7 +1,7 @@
 /** kubectl's rules that need no kubectl to test. test/integration/cli/connection.test.ts compares the two programs. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
 import { parse } from "yaml";
 import { parseArguments, parseDurationFlag } from "../../../../src/cli/arguments.ts";
@@ -45,7 +45,7 @@ test.each([
   expect(result).toEqual(await plugin(other));
 });
 
-test("passes on any words after --, and only those", () => {
+test("passes on any words after --, and only those", async () => {
   const commands = [
     {
       ...stop,
@@ -60,7 +60,7 @@ test("passes on any words after --, and only those", () => {
     const { positionals, optionValues } = parseArguments(["stop", "jet", "--", ...rest], commands);
     expect({ positionals, optionValues }).toEqual({ positionals: ["jet", ...rest], optionValues: {} });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
   expect(() => parseArguments(["stop", "orders", "extra"], commands)).toThrow("-- ARGUMENTS");
 });
 
@@ -76,7 +76,7 @@ test("-o yaml prints the same value as -o json, without control characters", asy
     expect(yaml).not.toMatch(/[^\P{C}\n]/u);
     for (const version of ["1.1", "1.2"] as const) expect(parse(yaml, { version })).toEqual({ names });
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test.each(Object.entries({ "5": 5_000, "1m30s": 90_000, "1.5h": 5_400_000, "20ms": 20, "0": 2 ** 31 - 1 }))(

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
 import { UsageError } from "../../../../src/cli/errors.ts";
@@ -59,16 +59,16 @@ describe("XML", () => {
     expect(() => imported(text)).toThrow(cause);
   });
 
-  test("keeps any text of a property", () => {
+  test("keeps any text of a property", async () => {
     const property = fc.property(fc.string(), (value) => {
       const escaped = value.replace(/[<>&]/g, (character) => `&#${character.charCodeAt(0)};`);
       const tree = toTree(xml(`<properties><property name="a">${escaped}</property></properties>`));
       expect(tree).toEqual({ hazelcast: { properties: { a: value.trim() } } });
     });
-    fc.assert(property, { seed: 1, numRuns: 100 });
+    await fc.assert(property, { seed: 1, numRuns: 100 });
   });
 
-  test("that is damaged gives a tree or a usage error", () => {
+  test("that is damaged gives a tree or a usage error", async () => {
     const piece = fc.constantFrom(
       ...'<>&"/x',
       "<map/>",
@@ -83,7 +83,7 @@ describe("XML", () => {
         expect(error).toBeInstanceOf(UsageError);
       }
     });
-    fc.assert(property, { seed: 1, numRuns: 200 });
+    await fc.assert(property, { seed: 1, numRuns: 200 });
   });
 });
 

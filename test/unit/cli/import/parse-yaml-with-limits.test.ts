@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse, stringify } from "yaml";
 import { UsageError } from "../../../../src/cli/errors.ts";
@@ -104,7 +104,7 @@ describe("for generated input", () => {
     fc.constantFrom("no", "y", "null", "010", "1e3", "1:30", "0o7", "~"),
   );
 
-  test("the parser returns what was written", () => {
+  test("the parser returns what was written", async () => {
     const value = fc.letrec((tie) => ({
       node: fc.oneof(
         { maxDepth: 3 },
@@ -116,10 +116,10 @@ describe("for generated input", () => {
       ),
     })).node;
     const property = fc.property(value, (map) => void expect(parseText(stringify({ map }))).toEqual({ map }));
-    fc.assert(property, { seed, numRuns: 100 });
+    await fc.assert(property, { seed, numRuns: 100 });
   });
 
-  test("the parser returns a mapping or a usage error for damaged text", () => {
+  test("the parser returns a mapping or a usage error for damaged text", async () => {
     const edit = fc.tuple(
       fc.nat(sample.length),
       fc.nat(3),
@@ -136,11 +136,11 @@ describe("for generated input", () => {
         expect(error).toBeInstanceOf(UsageError);
       }
     });
-    fc.assert(property, { seed, numRuns: 500 });
+    await fc.assert(property, { seed, numRuns: 500 });
   });
 
-  test("names and texts mean the same to kubectl, which reads YAML 1.1", () => {
-    const [names = []] = fc.sample(fc.array(word, { minLength: 150, maxLength: 150 }), { seed, numRuns: 1 });
+  test("names and texts mean the same to kubectl, which reads YAML 1.1", async () => {
+    const [names = []] = await fc.sample(fc.array(word, { minLength: 150, maxLength: 150 }), { seed, numRuns: 1 });
     const queue = Object.fromEntries(names.map((name) => [name, { "split-brain-protection-ref": name }]));
     const { manifest = "" } = convert([{ source: "file", text: JSON.stringify({ queue }) }], { name: "orders" });
     expect(parse(manifest, { version: "1.1" }).spec.config.hazelcast).toEqual({ queue });

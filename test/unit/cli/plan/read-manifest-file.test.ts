@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { stringify } from "yaml";
 import { UsageError } from "../../../../src/cli/errors.ts";
@@ -44,7 +44,7 @@ describe("a manifest is parsed", () => {
     // The YAML library writes the merge key `<<` without quotes.
     const spec = fc.dictionary(fc.string(), fc.jsonValue()).filter((given) => !JSON.stringify(given).includes('"<<"'));
     await fc.assert(
-      fc.asyncProperty(spec, async (given) => {
+      fc.property(spec, async (given) => {
         const written = JSON.parse(JSON.stringify({ ...orders, spec: given })) as object;
         expect(await read(JSON.stringify(written))).toEqual(written);
         expect(await read(stringify(written, { version: "1.1" }))).toEqual(written);
@@ -100,7 +100,7 @@ describe("invalid input is rejected with a description of valid input", () => {
       .array(fc.oneof(tokens, fc.string({ unit: "binary" })), { maxLength: 12 })
       .map((parts) => parts.join(""));
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.oneof(
           text,
           text.map((more) => head + more),

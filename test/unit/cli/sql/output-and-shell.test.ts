@@ -1,6 +1,6 @@
 import { PassThrough } from "node:stream";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, test } from "vitest";
 import { createRowFormatter, type RowFormat } from "../../../../src/cli/sql/format-rows.ts";
 import { printRows } from "../../../../src/cli/sql/print-rows.ts";
@@ -43,7 +43,7 @@ describe("rows", () => {
     expect(format("json", ["a", "a", "a_2"], row)).toBe('{"a":9007199254740993,"a_3":["a b"],"a_2":"1"}\n');
   });
 
-  test("no format prints a control character of a value or a column name, and JSON changes no text", () => {
+  test("no format prints a control character of a value or a column name, and JSON changes no text", async () => {
     const unit = fc.oneof(fc.constantFrom(...'\x1b\x9b\x07\r\n\u202e"\\'), fc.string({ unit: "binary" }));
     const property = fc.property(fc.string({ unit }), (content) => {
       const print = (name: RowFormat) => format(name, [content], [text(content)]);
@@ -51,7 +51,7 @@ describe("rows", () => {
       expect(print("table").split("\n")).toHaveLength(3);
       expect(Object.entries(JSON.parse(print("json")))).toEqual([[content, content]]);
     });
-    fc.assert(property, { seed: 20_261_228 });
+    await fc.assert(property, { seed: 20_261_228 });
   });
 
   test("are read no faster than they are printed, and those before an error are printed", async () => {

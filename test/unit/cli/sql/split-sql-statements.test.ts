@@ -1,5 +1,5 @@
 import { Readable } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { readSqlFile, scanSql, splitSqlStatements } from "../../../../src/cli/sql/split-sql-statements.ts";
 import type { Terminal } from "../../../../src/cli/terminal-output-formatting.ts";
@@ -31,7 +31,7 @@ describe("splitSqlStatements", () => {
 
   const anyText = fc.string({ unit: fc.constantFrom(...";'\"-/*\\\n aé😀") });
 
-  it("returns the statements that were joined, whatever their literals, names and comments contain", () => {
+  it("returns the statements that were joined, whatever their literals, names and comments contain", async () => {
     const quoted = (quote: string) => anyText.map((text) => quote + text.replaceAll(quote, quote + quote) + quote);
     const token = fc.oneof(fc.constantFrom("SELECT", "größe", "gro\u0308sse", "-", "/", "*"), quoted("'"), quoted('"'));
     const gap = fc.oneof(
@@ -45,15 +45,15 @@ describe("splitSqlStatements", () => {
       expect(found.map(({ text }) => text)).toEqual(written.map((tokens) => tokens.join(between)));
       expect(found.map(({ tokens }) => tokens.map(({ text }) => text))).toEqual(written);
     });
-    fc.assert(property, { seed });
+    await fc.assert(property, { seed });
   });
 
-  it("finds statements in any text that cannot be split further", () => {
+  it("finds statements in any text that cannot be split further", async () => {
     const property = fc.property(fc.array(anyText), (parts) => {
       for (const statement of scanSql(parts.join(";")).complete)
         expect(split(statement.text)).toEqual([{ ...statement, line: 1 }]);
     });
-    fc.assert(property, { seed });
+    await fc.assert(property, { seed });
   });
 
   it.each(["''", "/* ", "é", "--"])("scans a mebibyte of %j", (part) => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { clusterPath, engineJobPath, jetJobPath, parsePagePath } from "../../../../src/dashboard/views/page-paths.ts";
 
@@ -11,11 +11,11 @@ test("the path of each page leads back to it", () => {
   expect(parsePagePath(`${jetJobPath(object)}/jobs/${id}`)).toBeUndefined();
 });
 
-test("an accepted path has only letters, digits and hyphens in its names", () => {
+test("an accepted path has only letters, digits and hyphens in its names", async () => {
   const word = fc.string({ unit: fc.constantFrom(..."aab1-./%,= \n$"), maxLength: 4 });
   const property = fc.property(word, word, (namespace, name) => {
     fc.pre(parsePagePath(clusterPath({ namespace, name })) !== undefined);
     expect(`${namespace}/${name}`).toMatch(/^[a-z0-9][-a-z0-9]*\/[a-z][-a-z0-9]*$/);
   });
-  fc.assert(property, { numRuns: 30, seed: 1, maxSkipsPerRun: 1_000 });
+  await fc.assert(property, { numRuns: 30, seed: 1, maxSkipsPerRun: 1_000 });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createJobDeployer } from "../../../../src/engine/deploy/client.ts";
@@ -152,7 +152,7 @@ test.each([
   ["a snapshot's summary", readSnapshotSummary, jetObject(32)],
   ["job summaries", readEndTimes, Buffer.concat([ints(0, -29, 1), jetObject(29).subarray(4)])],
   ["a byte array", readByteArray, ints(0, -12)],
-])("reading %s from arbitrary bytes throws nothing but MalformedError", (_, read, header) => {
+])("reading %s from arbitrary bytes throws nothing but MalformedError", async (_, read, header) => {
   const isSafe = fc.property(fc.uint8Array({ maxLength: 80 }), (bytes) => {
     try {
       read(Buffer.concat([header, bytes]));
@@ -161,5 +161,5 @@ test.each([
       return error instanceof MalformedError;
     }
   });
-  expect(fc.check(isSafe, { seed: 1 }).counterexample).toBeNull();
+  await fc.assert(isSafe, { seed: 1 });
 });

@@ -1,5 +1,5 @@
 import type { Socket } from "node:net";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../../src/engine/allowed-address-policy.ts";
 import { createEngineJobs } from "../../../../src/engine/jobs/client.ts";
@@ -90,7 +90,7 @@ describe("after authentication, a member that", () => {
   test("sends arbitrarily corrupted bytes yields a result or unknown, and never hangs the request", async () => {
     const change = fc.record({ at: fc.nat(400), to: fc.integer({ min: 0, max: 255 }) });
     await fc.assert(
-      fc.asyncProperty(fc.array(change, { minLength: 1, maxLength: 4 }), fc.nat(400), async (changes, cut) => {
+      fc.property(fc.array(change, { minLength: 1, maxLength: 4 }), fc.nat(400), async (changes, cut) => {
         const reply: Reply = {
           raw: (socket, request) => {
             const jobs = [

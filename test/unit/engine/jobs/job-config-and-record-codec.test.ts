@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   type ExecutionRecord,
@@ -164,23 +164,26 @@ describe("damaged data", () => {
     Object.keys(readers).map((kind) => [version, kind as keyof typeof readers] as const),
   );
 
-  test.each(cases)("from %s: a truncated or modified %s is either parsed or reported as malformed", (version, kind) => {
-    const whole = bytes(recorded(version).protected[kind]);
-    const change = fc.record({ at: fc.nat(whole.length - 1), to: fc.integer({ min: 0, max: 255 }) });
-    const broken = fc.tuple(fc.integer({ min: 0, max: whole.length }), fc.array(change, { maxLength: 4 }));
-    fc.assert(
-      fc.property(broken, ([length, changes]) => {
-        const data = Buffer.from(whole);
-        for (const { at, to } of changes) data[at] = to;
-        try {
-          readers[kind](data.subarray(0, length));
-        } catch (error) {
-          expect(error).toBeInstanceOf(MalformedError);
-        }
-      }),
-      { numRuns: 500 },
-    );
-  });
+  test.each(cases)(
+    "from %s: a truncated or modified %s is either parsed or reported as malformed",
+    async (version, kind) => {
+      const whole = bytes(recorded(version).protected[kind]);
+      const change = fc.record({ at: fc.nat(whole.length - 1), to: fc.integer({ min: 0, max: 255 }) });
+      const broken = fc.tuple(fc.integer({ min: 0, max: whole.length }), fc.array(change, { maxLength: 4 }));
+      await fc.assert(
+        fc.property(broken, ([length, changes]) => {
+          const data = Buffer.from(whole);
+          for (const { at, to } of changes) data[at] = to;
+          try {
+            readers[kind](data.subarray(0, length));
+          } catch (error) {
+            expect(error).toBeInstanceOf(MalformedError);
+          }
+        }),
+        { numRuns: 500 },
+      );
+    },
+  );
 
   test("metrics that would unpack to a gigabyte are malformed", () => {
     const whole = bytes(recorded("5.7.0").protected.metrics);
@@ -197,8 +200,8 @@ test("protectionChange changes only the protection flag", () => {
   expect(protectionChange(false).toString("hex")).toBe(`${head}000000007f7f007f7f0000000000000000`);
 });
 
-test("job IDs round-trip between numbers and the engine's text format", () => {
-  fc.assert(
+test("job IDs round-trip between numbers and the engine's text format", async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (id) => {
       expect(parseJobId(formatJobId(id))).toBe(id);
     }),

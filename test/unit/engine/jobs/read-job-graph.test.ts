@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parseJobGraph } from "../../../../src/engine/jobs/read-job-graph.ts";
 import { MalformedError } from "../../../../src/engine/protocol/errors.ts";
@@ -13,7 +13,7 @@ const graphJson = (from: string, to: string, distributedTo = "null") => ({
 describe.each(["4.2.6", "5.7.0"])("a job record of %s", (version) => {
   const parse = (graph: unknown) => parseJobGraph(jobRecord(version, graph), version);
 
-  test("yields the vertices and edges, whatever their names", () => {
+  test("yields the vertices and edges, whatever their names", async () => {
     const name = fc.string({ unit: "grapheme" });
     const property = fc.property(name, name, fc.constantFrom("null", "[all]:0"), (from, to, distributedTo) => {
       expect(parse(graphJson(from, to, distributedTo))).toEqual({
@@ -23,7 +23,7 @@ describe.each(["4.2.6", "5.7.0"])("a job record of %s", (version) => {
         ],
       });
     });
-    fc.assert(property, { numRuns: 50, seed: 1 });
+    await fc.assert(property, { numRuns: 50, seed: 1 });
   });
 
   test.each([
@@ -36,7 +36,7 @@ describe.each(["4.2.6", "5.7.0"])("a job record of %s", (version) => {
     expect(() => parse(graph)).toThrow(MalformedError);
   });
 
-  test("is either parsed or reported as malformed when it is damaged", () => {
-    expectParsedOrMalformed(jobRecord(version, graphJson("a", "b")), (data) => parseJobGraph(data, version));
+  test("is either parsed or reported as malformed when it is damaged", async () => {
+    await expectParsedOrMalformed(jobRecord(version, graphJson("a", "b")), (data) => parseJobGraph(data, version));
   });
 });

@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { splitMarker, withMarker } from "../../../../src/engine/jobs/sql-job-marker.ts";
 
-test("a marker and its statement are read back unchanged", () => {
+test("a marker and its statement are read back unchanged", async () => {
   const markers = fc.stringMatching(/^[A-Za-z0-9/-]{1,60}$/);
   const roundTrip = fc.property(markers, fc.string(), (marker, statement) => {
     expect(splitMarker(withMarker(statement, marker))).toEqual({ marker, statement });
   });
-  fc.assert(roundTrip, { seed: 1 });
+  await fc.assert(roundTrip, { seed: 1 });
 });
 
 test("reads the marker that earlier releases have stored with a job", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseStructureConfigs } from "../../../../src/engine/maps/parse-structure-config-xml.ts";
 import { addedAtRunTime, isRestorable } from "../../../../src/hazelcast/data-structure-config.ts";
@@ -35,8 +35,8 @@ test("a configuration with a listener cannot be restored", () => {
   expect(parseStructureConfigs(map("a", backups(1)) + map("b", listener)).map(isRestorable)).toEqual([true, false]);
 });
 
-test("unescapes names, and returns only complete configurations from a truncated document", () => {
-  fc.assert(
+test("unescapes names, and returns only complete configurations from a truncated document", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.string(), { maxLength: 5 }), fc.nat(400), (names, length) => {
       const xml = names.map((name) => map(escaped(name), backups(1))).join("");
       expect(parseStructureConfigs(xml).map(({ name }) => name)).toEqual(names);

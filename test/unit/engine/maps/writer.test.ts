@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createMapWriter, type WriterLimits } from "../../../../src/engine/maps/writer.ts";
 import { EngineError } from "../../../../src/engine/protocol/errors.ts";
@@ -57,7 +57,7 @@ describe("a map writer", () => {
       bufferBytes: fc.integer({ min: 1, max: 20_000 }),
     });
     await fc.assert(
-      fc.asyncProperty(sizes, limits, async (bytes, some) => {
+      fc.property(sizes, limits, async (bytes, some) => {
         const { sent, target } = recordPuts("at once");
         const writer = createMapWriter(target, some);
         const entries = bytes.map((size, index) => entry(index, size));

@@ -34,7 +34,7 @@ describe.each([
     expect(parseJobSample(recordedMetrics(version, "stopped"), version)).toBeUndefined();
   });
 
-  test("are either parsed or reported as malformed when they are damaged", () => {
-    expectParsedOrMalformed(running, (data) => parseJobSample(data, version));
+  test("are either parsed or reported as malformed when they are damaged", async () => {
+    await expectParsedOrMalformed(running, (data) => parseJobSample(data, version));
   });
 });

@@ -1,12 +1,12 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ByteCopier } from "../../../../src/engine/protocol/fast-buffer-copy.ts";
 
 const maxBytes = 600;
 
-test("copies ranges of any length between any offsets", () => {
+test("copies ranges of any length between any offsets", async () => {
   const piece = fc.record({ start: fc.nat(maxBytes), length: fc.nat(maxBytes), gap: fc.nat(3) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uint8Array({ minLength: maxBytes, maxLength: maxBytes }), fc.array(piece), (source, pieces) => {
       const from = Buffer.from(source);
       const cut = pieces.map(({ start, length, gap }) => ({ start, end: Math.min(start + length, maxBytes), gap }));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MalformedError } from "../../../../src/engine/protocol/errors.ts";
 import { type Frame, flag, MessageReader, splitFrames } from "../../../../src/engine/protocol/frames.ts";
@@ -20,9 +20,9 @@ function fragment(id: bigint, flags: number, ...parts: string[]): Buffer {
 }
 
 describe("messages in a byte stream", () => {
-  test("are reassembled for any chunking, even if the chunk buffers are reused", () => {
+  test("are reassembled for any chunking, even if the chunk buffers are reused", async () => {
     const cut = fc.array(fc.integer({ min: 1, max: 40 }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.array(fc.string(), { minLength: 1 }), { minLength: 1 }), cut, (messages, lengths) => {
         const stream = Buffer.concat(messages.map((parts) => encodeFrames(unfragmentedFrames(...parts))));
         const reader = new MessageReader(1 << 20);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { EngineError, MalformedError } from "../../../../src/engine/protocol/errors.ts";
 import { flag, headerBytes, offset } from "../../../../src/engine/protocol/frames.ts";
@@ -45,9 +45,9 @@ const items = fc.array(
 );
 
 describe("a response that consists of one list", () => {
-  test("is split into short lists with the same items in order, for any chunking", () => {
+  test("is split into short lists with the same items in order, for any chunking", async () => {
     const pieces = fc.integer({ min: 1, max: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(items, pieces, pieces, (all, pieceBytes, batchBytes) => {
         const { lists, isComplete } = splitResponse(encodeResponse(all), { pieceBytes, batchBytes });
         expect(isComplete).toBe(true);
@@ -67,8 +67,8 @@ describe("a response that consists of one list", () => {
     expect(entries.at(-1)).toBe("item 38=item 39");
   });
 
-  test("is incomplete when truncated, and throws only MalformedError when corrupted", () => {
-    fc.assert(
+  test("is incomplete when truncated, and throws only MalformedError when corrupted", async () => {
+    await fc.assert(
       fc.property(items, fc.nat(), fc.integer({ min: 1, max: 255 }), (all, somewhere, mask) => {
         const response = encodeResponse(all);
         const at = somewhere % response.length;

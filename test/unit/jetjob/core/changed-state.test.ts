@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { changedDefinitions } from "../../../../src/hazelcast/compare-sql-inputs.ts";
 import type { JobObservation } from "../../../../src/jetjob/core/model/observation.ts";
@@ -149,7 +149,7 @@ describe("an SQL job with a window", () => {
     expect(refusalOf(held)).toContain("the topic of the mapping trades changes from trades to trades.v2");
   });
 
-  test("has a changed view exactly if its words differ", () => {
+  test("has a changed view exactly if its words differ", async () => {
     const words = fc.array(fc.constantFrom("a", "'a'", "(", ")", ",", "*"), { maxLength: 4 });
     const sql = (body: string[]) => ({ statement, mappings: [`CREATE OR REPLACE VIEW windows AS ${body.join(" ")}`] });
     const property = fc.property(
@@ -157,6 +157,6 @@ describe("an SQL job with a window", () => {
       words,
       (a, b) => changedDefinitions(sql(a), sql(b)).length === Number(a.join(" ") !== b.join(" ")),
     );
-    fc.assert(property, { seed: 5, numRuns: 1_000 });
+    await fc.assert(property, { seed: 5, numRuns: 1_000 });
   });
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { shareEqualParts } from "../../../../src/kube/cache/structure-sharing.ts";
 
@@ -12,7 +12,7 @@ test("shares equal subtrees between objects, but never the spec object itself", 
   expect(one.spec).not.toBe(other.spec);
 });
 
-test("does not change the content of any object", () => {
+test("does not change the content of any object", async () => {
   const key = fc.constantFrom("a", "b", "0", "length", "__proto__");
   const text = fc.object({ key, values: [fc.constantFrom(0, "0", null)], maxKeys: 3 }).map((it) => JSON.stringify(it));
   const unchanged = fc.property(fc.array(text, { maxLength: 4 }), (texts) => {
@@ -20,5 +20,5 @@ test("does not change the content of any object", () => {
     for (const object of objects) for (const reference of objects) shareEqualParts(object, reference);
     expect(objects.map((object) => JSON.stringify(object))).toEqual(texts);
   });
-  fc.assert(unchanged, { numRuns: 1_000 });
+  await fc.assert(unchanged, { numRuns: 1_000 });
 });

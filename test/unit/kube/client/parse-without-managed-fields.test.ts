@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseWithoutManagedFields } from "../../../../src/kube/client/parse-without-managed-fields.ts";
 
@@ -16,7 +16,7 @@ test("removes managedFields from an object, a list and a watch event", () => {
   expect(parsed({ type: "ADDED", object: withManagedFields })).toEqual({ type: "ADDED", object: bare });
 });
 
-test("removes nothing else, whatever field names and values users choose", () => {
+test("removes nothing else, whatever field names and values users choose", async () => {
   const words = fc.constantFrom("managedFields", 'x"managedFields', '"managedFields":[', "metadata", "]", "\\");
   const spec = fc.object({ key: words, values: [words, fc.constant(0)], maxKeys: 3 });
   const item = fc.record({ metadata: fc.constantFrom(bare.metadata, withManagedFields.metadata), spec });
@@ -25,7 +25,7 @@ test("removes nothing else, whatever field names and values users choose", () =>
     const userData = (all: typeof items) => JSON.stringify(all.map((each) => [each.metadata.name, each.spec]));
     expect(userData(found.items)).toBe(userData(items));
   });
-  fc.assert(keeps, { numRuns: 2_000, seed: 23 });
+  await fc.assert(keeps, { numRuns: 2_000, seed: 23 });
 });
 
 test("throws a SyntaxError for invalid JSON, even if it is truncated inside managedFields", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createLeaderElection } from "../../../../src/kube/leader/leader-election.ts";
 import { manualClock } from "../manual-clock.ts";
@@ -21,7 +21,7 @@ const step = fc.oneof(
 /** Each candidate has its own clock, which can be paused and resumed to simulate SIGSTOP and SIGCONT. */
 test("never allows two candidates to write at the same time, whatever faults and pauses occur", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 5, maxLength: 25 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 5, maxLength: 25 }), async (steps) => {
       const server = leaseServer();
       const end = new AbortController();
       const candidates = ["a", "b", "c"].map((identity) => {

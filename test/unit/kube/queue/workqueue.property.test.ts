@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createHeap } from "../../../../src/kube/queue/heap.ts";
 import { createWorkqueue } from "../../../../src/kube/queue/workqueue.ts";
@@ -15,7 +15,7 @@ const command = fc.oneof(
 
 test("never gives a key to two workers or loses an added key, whatever the order of calls", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(command, { maxLength: 40 }), async (commands) => {
+    fc.property(fc.array(command, { maxLength: 40 }), async (commands) => {
       const clock = manualClock(0);
       const queue = createWorkqueue({ clock });
       const working = new Set<string>();
@@ -50,8 +50,8 @@ test("never gives a key to two workers or loses an added key, whatever the order
   );
 });
 
-test("a heap returns its items in sorted order", () => {
-  fc.assert(
+test("a heap returns its items in sorted order", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer()), (numbers) => {
       const heap = createHeap<number>((a, b) => a < b);
       for (const number of numbers) heap.push(number);

@@ -54,15 +54,7 @@ export interface ArchiveFacts {
  * `upload` updates the bucket after a stop or a restore.
  */
 export type ArchiveJobKind =
-  | "save"
-  | "backup"
-  | "restore"
-  | "check"
-  | "search"
-  | "fetch"
-  | "select"
-  | "image"
-  | "upload";
+  "save" | "backup" | "restore" | "check" | "search" | "fetch" | "select" | "image" | "upload";
 
 /** The Kubernetes Job that saves, restores or checks an archive. */
 export interface ArchiveJobFacts {

@@ -1,7 +1,6 @@
 /** Decides from a window of samples whether a job keeps up with its input. */
 
 import { backlogThreshold, silentSource, totalLag } from "../../../../hazelcast/kafka/kafka-lag.ts";
-import { groupBy } from "../../../../lib/group-by.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import {
   currentLoad,
@@ -157,7 +156,7 @@ const endsFull = (points: readonly LoadPoint[]) => points.slice(-1).some(isFull)
 
 /** Returns the stage that was slow most often. The previous one stays unless another was slow twice as often. */
 function usualSlowStage(full: readonly LoadPoint[], previous: string | undefined): string {
-  const scores = [...groupBy(full, ({ slowStage = "" }) => slowStage)].map(([stage, { length }]) => ({
+  const scores = [...Map.groupBy(full, ({ slowStage = "" }) => slowStage)].map(([stage, { length }]) => ({
     stage,
     score: stage === previous ? 2 * length : length,
   }));

@@ -1,4 +1,3 @@
-import { groupBy } from "../../../../lib/group-by.ts";
 import type { Observation } from "../observation.ts";
 import type { PodFacts } from "../pods/pod-facts.ts";
 import { placementInUse } from "../pods/pod-zone-and-public-address.ts";
@@ -18,7 +17,7 @@ export function zoneGroupIndexes({ pods }: Observation, hosts: readonly string[]
 /** Groups the running members by the zone that they were started with, sorted by zone name. */
 export function membersByZone({ pods }: Pick<Observation, "pods">): [zone: string, pods: PodFacts[]][] {
   const placed = pods.filter((pod) => pod.address !== undefined && !pod.terminating && placementInUse(pod, "zone"));
-  return [...groupBy(placed, (pod) => placementInUse(pod, "zone") ?? "")].sort(([a], [b]) => (a < b ? -1 : 1));
+  return [...Map.groupBy(placed, (pod) => placementInUse(pod, "zone") ?? "")].sort(([a], [b]) => (a < b ? -1 : 1));
 }
 
 /**

@@ -9,7 +9,6 @@ import {
   type MigrationUnit,
   maxUnsizedItemBytes,
 } from "../../../../hazelcast/heap-sample.ts";
-import { groupBy } from "../../../../lib/group-by.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 
 /** The buffer grows by doubling, to at most twice the data, and is then copied once more. */
@@ -70,7 +69,7 @@ export function inferHotPartitions(samples: readonly HeapSample[]): MigrationUni
   const owned = samples.flatMap(({ maps }) =>
     maps.filter(({ role, name }) => role === "Owner" && !name.startsWith("__jet.")),
   );
-  return [...groupBy(owned, ({ name }) => name)].flatMap(([name, parts]) => {
+  return [...Map.groupBy(owned, ({ name }) => name)].flatMap(([name, parts]) => {
     const [most = 0, next = 0] = parts.map(({ bytes }) => bytes).sort((a, b) => b - a);
     return samples.length > 1 && most > 3 * next
       ? [{ kind: "map", name, bytes: Math.min(chunkBytes, most - next) }]

@@ -4,8 +4,7 @@ import type { Observation } from "../observation.ts";
 
 /** The next maintenance window. `opensAt` is undefined if no window will ever open. */
 export type NextWindow =
-  | { readonly name: string; readonly opensAt: Millis; readonly timeZone: string }
-  | { readonly opensAt: undefined };
+  { readonly name: string; readonly opensAt: Millis; readonly timeZone: string } | { readonly opensAt: undefined };
 
 /**
  * Returns the window that voluntary restarts must wait for. Returns undefined if they may begin now, because a window

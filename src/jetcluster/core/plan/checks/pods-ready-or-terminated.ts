@@ -3,7 +3,6 @@
 import { label } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { formatCount, formatDuration } from "../../../../lib/format-numbers.ts";
-import { groupBy } from "../../../../lib/group-by.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import { killMemberCommand, nodeStatusCommand, outOfServiceCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
@@ -61,7 +60,7 @@ function checkPodsReady(context: ClusterContext, alsoExcused: readonly PodFacts[
 
 /** Groups pods by their problem, because pods of one template usually fail for the same reason. */
 function describeUnreadyPods(unready: readonly UnreadyPod[]): string {
-  const byText = groupBy(unready, ({ observed }) => observed);
+  const byText = Map.groupBy(unready, ({ observed }) => observed);
   return [...byText].map(([observed, those]) => `${those.map(({ pod }) => pod).join(", ")}: ${observed}`).join("; ");
 }
 

@@ -4,7 +4,6 @@ import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts
 import { matchesAnyPattern } from "../../../../api/jetcluster/maps/match-name-patterns.ts";
 import { keepsStateOnMemberVolumes, keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { isCatalogCompatible, sqlCatalog } from "../../../../hazelcast/sql-catalog-compatibility.ts";
-import { groupBy } from "../../../../lib/group-by.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { journalsAtRisk } from "../../model/archive/estimate-journal-sizes.ts";
 import {
@@ -175,7 +174,7 @@ const outcomes: Readonly<Record<string, string>> = {
 const maxListedNames = 10;
 
 function lossMessage(lost: readonly UnsavedItem[]): string {
-  const parts = [...groupBy(lost, ({ kind }) => kind)].map(([kind, those]) => {
+  const parts = [...Map.groupBy(lost, ({ kind }) => kind)].map(([kind, those]) => {
     const names = those.slice(0, maxListedNames).map(({ name, amount }) => {
       return amount === undefined ? name : `${name} (about ${amount})`;
     });

@@ -1,5 +1,4 @@
 import { maxHeapShare } from "../../../../hazelcast/heap-capacity.ts";
-import { groupBy } from "../../../../lib/group-by.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
 import { describeHeapNeed, moreMemoryRemedy } from "../../messages/explain-memory-shortage.ts";
 import { afterMemberLoss, fitsInHeap, heapSettings } from "../../model/memory/predict-heap-use.ts";
@@ -144,7 +143,7 @@ function heapShare({ cluster }: Assessment): string {
 
 function membersByNode(pods: readonly PodFacts[]): PodFacts[][] {
   const placed = pods.filter(({ node, terminating }) => node !== undefined && !terminating);
-  return [...groupBy(placed, ({ node }) => node).values()];
+  return [...Map.groupBy(placed, ({ node }) => node).values()];
 }
 
 function podNames(pods: readonly PodFacts[]): string {

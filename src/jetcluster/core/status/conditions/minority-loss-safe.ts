@@ -3,7 +3,6 @@ import { annotation } from "../../../../api/jetcluster/labels-annotations-and-na
 import { keepsStateWhenStopped } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { backupsForMinorityLoss } from "../../../../hazelcast/majority-arithmetic.ts";
 import { formatCount } from "../../../../lib/format-numbers.ts";
-import { groupBy } from "../../../../lib/group-by.ts";
 import { currentBackupCount, formatFewBackups } from "../../model/membership/effective-backup-count.ts";
 import { membersByZone } from "../../model/membership/group-members-by-zone.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
@@ -94,7 +93,7 @@ function dataWithFewerBackups({ context: { stateSize }, cluster }: Assessment): 
 /** Returns the members on a node that hosts more members than there are partition backups. */
 function crowdedNode(pods: readonly PodFacts[], backupCount: number): readonly string[] | undefined {
   const placed = pods.filter(({ node, terminating }) => node !== undefined && !terminating);
-  const byNode = groupBy(placed, ({ node }) => node);
+  const byNode = Map.groupBy(placed, ({ node }) => node);
   return [...byNode.values()].find((members) => members.length > backupCount)?.map(({ name }) => name);
 }
 

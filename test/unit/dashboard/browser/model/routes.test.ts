@@ -1,9 +1,9 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseRoute } from "../../../../../src/dashboard/browser/model/routes.ts";
 import { clusterPath, engineJobPath, jetJobPath } from "../../../../../src/dashboard/views/page-paths.ts";
 
-test("reads every path that the server puts in a link", () => {
+test("reads every path that the server puts in a link", async () => {
   const label = fc.stringMatching(/^[a-z0-9][a-z0-9.-]{0,20}$/);
   const id = "0e4c-91a7-3b40-0001";
   const property = fc.property(label, label, (namespace, name) => {
@@ -16,7 +16,7 @@ test("reads every path that the server puts in a link", () => {
       expect(parseRoute(`${path}/`)).toEqual(parseRoute(path));
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test("the root is the overview", () => {

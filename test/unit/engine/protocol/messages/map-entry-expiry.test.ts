@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { MalformedError } from "../../../../../src/engine/protocol/errors.ts";
 import { encodeMessage, readIncoming, readResponse } from "../../../../../src/engine/protocol/message.ts";
@@ -52,7 +52,7 @@ const pointers = (index: number) => Buffer.concat([int(index), int(16)]);
 const agentBatch = (index: number, expired: number, permanent: RawEntry[], expiring: RawEntry[]) =>
   Buffer.concat([int(1), pointers(index), int(expired), int(pack(permanent).length), pack(permanent), pack(expiring)]);
 
-test("decodes any batch of the agent", () => {
+test("decodes any batch of the agent", async () => {
   const bytes = fc.uint8Array().map((each) => Buffer.from(each));
   const entries = fc.array(fc.tuple(bytes, bytes).map((pair) => ({ key: pair[0], value: pair[1] })));
   const indexes = fc.integer({ min: -1, max: 2 });
@@ -62,9 +62,9 @@ test("decodes any batch of the agent", () => {
     const expected = { permanent, expiring, expired, next: isLast ? undefined : pointers(index) };
     expect({ ...batch, permanent: [...batch.permanent], expiring: [...batch.expiring] }).toEqual(expected);
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
-test("parses a damaged batch of the agent, or reports it as malformed", () => {
-  expectParsedOrMalformed(agentBatch(1, 0, [{ key, value }], [{ key, value }]), parseExpiryBatch);
+test("parses a damaged batch of the agent, or reports it as malformed", async () => {
+  await expectParsedOrMalformed(agentBatch(1, 0, [{ key, value }], [{ key, value }]), parseExpiryBatch);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../../../src/api/jetcluster/jet-cluster.ts";
 import { podTemplate, templateHash } from "../../../../../src/jetcluster/core/desired/pod/pod-template.ts";
@@ -7,7 +7,7 @@ import { canonicalJson, contentHash } from "../../../../../src/lib/hash.ts";
 import { desiredContext } from "./desired-fixture.ts";
 
 describe("contentHash", () => {
-  test("does not depend on key order and survives a JSON round trip", () => {
+  test("does not depend on key order and survives a JSON round trip", async () => {
     const reversed = (value: unknown): unknown =>
       typeof value === "object" && value !== null && !Array.isArray(value)
         ? Object.fromEntries(
@@ -16,7 +16,7 @@ describe("contentHash", () => {
               .map(([key, inner]) => [key, reversed(inner)]),
           )
         : value;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.jsonValue(), (value) => {
         expect(contentHash(reversed(value))).toBe(contentHash(value));
         expect(contentHash(JSON.parse(JSON.stringify(value)))).toBe(contentHash(value));
@@ -24,8 +24,8 @@ describe("contentHash", () => {
     );
   });
 
-  test("differs for different data", () => {
-    fc.assert(
+  test("differs for different data", async () => {
+    await fc.assert(
       fc.property(fc.jsonValue(), fc.jsonValue(), (one, other) => {
         expect(contentHash(one) === contentHash(other)).toBe(canonicalJson(one) === canonicalJson(other));
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Ledger } from "../../../../../src/jetcluster/core/ledger/ledger.ts";
 import { readLedger, writeLedger } from "../../../../../src/jetcluster/core/ledger/ledger-annotation.ts";
@@ -57,8 +57,8 @@ describe("reading a ledger", () => {
     expect(readLedger(text).kind).toBe(kind);
   });
 
-  test("never throws, whatever the text", () => {
-    fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), (text) => void readLedger(text)));
+  test("never throws, whatever the text", async () => {
+    await fc.assert(fc.property(fc.oneof(fc.string(), fc.json()), (text) => void readLedger(text)));
   });
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { podTemplate } from "../../../../../src/jetcluster/core/desired/pod/pod-template.ts";
 import { launcherConfigMap } from "../../../../../src/jetjob/core/desired/launcher-config-map.ts";
@@ -95,7 +95,7 @@ test("the pod mounts exactly the classes of the launcher's ConfigMap", () => {
   }
 });
 
-test("arguments, SQL and values of variables survive the kubelet's expansion", () => {
+test("arguments, SQL and values of variables survive the kubelet's expansion", async () => {
   const texts = fc.string({ unit: fc.constantFrom("$", "$$", "$(A)", "(", ")", "A", " ", "=", "\n"), minLength: 1 });
   const expanded = (list: readonly (string | undefined)[] = []) =>
     list.map((text) => expandLikeKubelet(text ?? "", { A: "x" }));
@@ -108,7 +108,7 @@ test("arguments, SQL and values of variables survive the kubelet's expansion", (
     const { args } = mainOf({ spec: { sql: { mappings: [text], statement: text } } });
     expect(expanded(args).slice(-2)).toEqual([`--mapping=${text}`, `--statement=${text}`]);
   });
-  fc.assert(survives, { seed: 1, numRuns: 30 });
+  await fc.assert(survives, { seed: 1, numRuns: 30 });
 });
 
 describe("the launcher's arguments", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { nextLedger, readJobLedger } from "../../../../../src/jetjob/core/ledger/ledger.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
@@ -37,13 +37,13 @@ describe("reading a ledger", () => {
     expect(readJobLedger(JSON.stringify({ ...ledger, added: 1 }))).toEqual({ kind: "ledger", ledger });
   });
 
-  test("gives the planner something that it can decide on, whatever a field contains", () => {
+  test("gives the planner something that it can decide on, whatever a field contains", async () => {
     const field = fc.constantFrom(...Object.keys(ledger), "saved", "sent", "rejected");
     const property = fc.property(field, fc.jsonValue(), (key, value) => {
       const reading = readJobLedger(JSON.stringify({ ...ledger, [key]: value }));
       expect(["effect", "wait", "done"]).toContain(planJob({ ...copying, ledger: reading }).kind);
     });
-    fc.assert(property, { seed: 1, numRuns: 300 });
+    await fc.assert(property, { seed: 1, numRuns: 300 });
   });
 });
 

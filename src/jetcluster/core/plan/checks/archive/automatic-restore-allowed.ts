@@ -11,8 +11,7 @@ import { areJetJobsLoading } from "../../../model/jobs/managed-jobs.ts";
 import { membersWithoutPod } from "../../../model/membership/deleted-member-facts.ts";
 
 export type RestoreVerdict =
-  | { readonly kind: "Restore" }
-  | { readonly kind: "Wait" | "Decline"; readonly because: string };
+  { readonly kind: "Restore" } | { readonly kind: "Wait" | "Decline"; readonly because: string };
 
 /** A node stays Ready for up to 50 s after its last heartbeat, by default. */
 const nodeStatusLagMillis = 60_000;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { parse } from "yaml";
 import type { JetClusterSpecInput } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
@@ -92,9 +92,9 @@ const modes: readonly (readonly [string, JetClusterSpecInput])[] = [
 const variants = ["5.7.0", "4.5.4"].flatMap((version) => modes.map(([mode, spec]) => [version, mode, spec] as const));
 
 describe("the user's configuration", () => {
-  test.each(variants)("never changes an operator-owned path of %s in mode %s", (version, _, spec) => {
+  test.each(variants)("never changes an operator-owned path of %s in mode %s", async (version, _, spec) => {
     const plain = rendered(version, spec);
-    fc.assert(
+    await fc.assert(
       fc.property(userConfig, (config) => {
         const found = rendered(version, { ...spec, config });
         for (const path of ownedHazelcastPaths.filter(([first]) => first !== "properties")) {
@@ -108,9 +108,9 @@ describe("the user's configuration", () => {
     );
   });
 
-  test.each(variants)("never changes a property that the operator sets for %s in mode %s", (version, _, spec) => {
+  test.each(variants)("never changes a property that the operator sets for %s in mode %s", async (version, _, spec) => {
     const plain = rendered(version, spec);
-    fc.assert(
+    await fc.assert(
       fc.property(userConfig, (config) => {
         const found = rendered(version, { ...spec, config });
         expect(found.hazelcast["properties"]).toMatchObject(plain.hazelcast["properties"] ?? {});
@@ -121,7 +121,7 @@ describe("the user's configuration", () => {
     );
   });
 
-  test("cannot override the container's own variables, or the engine's settings through JVM options", () => {
+  test("cannot override the container's own variables, or the engine's settings through JVM options", async () => {
     const option = fc.oneof(
       fc.constantFrom(
         "-Dhazelcast.config=/x",
@@ -137,7 +137,7 @@ describe("the user's configuration", () => {
     const env = fc.uniqueArray(fc.record({ name: fc.constantFrom(...names), value: fc.string() }), {
       selector: ({ name }) => name,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(option), env, (options, variables) => {
         // Bypass the schema validation, which would reject most of these values.
         const context = desiredContext();

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type JetClusterSpecInput, jetClusterSpec } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
 import { requiredFreeBytes } from "../../../../../../src/api/jetcluster/required-archive-free-space.ts";
@@ -112,10 +112,10 @@ describe("the required archive capacity", () => {
     expect(requiredArchiveCapacity(1e9, 2, { ...savedArchive, bytes: 0, storedBytes: 500 })).toBe(all);
   });
 
-  test("is never below the capacity at which the save Job refuses to start, for any archive history and state size", () => {
+  test("is never below the capacity at which the save Job refuses to start, for any archive history and state size", async () => {
     const size = fc.integer({ min: 0, max: 1e12 });
     const cases = { stored: fc.array(size, { minLength: 1, maxLength: 11 }), keep: fc.integer({ min: 1, max: 10 }) };
-    fc.assert(
+    await fc.assert(
       fc.property(fc.record({ ...cases, held: size, capacity: size }), ({ stored, keep, held, capacity }) => {
         const [storedBytes = 0, ...olderStoredBytes] = stored;
         const last = { ...savedArchive, bytes: 2 * storedBytes, storedBytes, olderStoredBytes };

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import {
   recordedStatements,
@@ -31,8 +31,8 @@ test("removes an earlier snapshot from a job that has no state", () => {
   );
 });
 
-test("the last snapshot wins, whatever the earlier names contain", () => {
-  fc.assert(
+test("the last snapshot wins, whatever the earlier names contain", async () => {
+  await fc.assert(
     fc.property(fc.string(), fc.string(), (first, second) => {
       const once = withInitialSnapshot(`CREATE JOB j ${query}`, first) ?? "";
       expect(withInitialSnapshot(once, second)).toBe(withInitialSnapshot(`CREATE JOB j ${query}`, second));

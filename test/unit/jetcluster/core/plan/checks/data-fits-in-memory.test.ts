@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { MemoryUsage } from "../../../../../../src/api/jetcluster/memory-status.ts";
@@ -140,13 +140,13 @@ describe("a running cluster", () => {
     expect(forecast(observation).ends).toBe("Done");
   });
 
-  test("suggests a number of members with which the refused update completes", () => {
+  test("suggests a number of members with which the refused update completes", async () => {
     const property = fc.property(fc.constantFrom(3, 5, 7), fc.integer({ min: 70, max: 99 }), (size, percent) => {
       const [obstacle] = forecast(filled(size, percent / 100, edited)).obstacles;
       const replicas = Number(/spec.replicas to (\d+)/.exec(obstacle?.remedy ?? "")?.[1]);
       expect(forecast(filled(size, percent / 100, { ...edited, spec: { replicas } })).ends).toBe("Done");
     });
-    fc.assert(property, { seed: 1, numRuns: 25 });
+    await fc.assert(property, { seed: 1, numRuns: 25 });
   });
 
   test.each<[number, Case, number]>([

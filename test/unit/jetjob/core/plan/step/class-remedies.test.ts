@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { classRemedy } from "../../../../../../src/jetjob/core/plan/step/class-remedies.ts";
 import { blockerOf, failed } from "../../job-fixture.ts";
@@ -52,7 +52,7 @@ test("an ordinary failed cast gets no advice about classes", () => {
   ).toBeUndefined();
 });
 
-test("a truncated error never yields a wrong serialVersionUID", () => {
+test("a truncated error never yields a wrong serialVersionUID", async () => {
   const property = fc.property(
     fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n),
     fc.integer({ min: 100, max: 160 }),
@@ -61,5 +61,5 @@ test("a truncated error never yields a wrong serialVersionUID", () => {
       return remedy === undefined || remedy.includes(`= ${id}L;`);
     },
   );
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
