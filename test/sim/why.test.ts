@@ -98,7 +98,11 @@ describe("kubectl jet why", { timeout: testTimeoutMillis }, () => {
     ...workload,
     seed: firstSeed + index,
   }));
-  test.each(isFullRun ? sampled : sampled.slice(0, 1))("is clear in a storm: $name", async ({ seed, ...workload }) => {
+  // In the second storm, one job waits for the members while another needs a decision.
+  const quick = sampled.filter(
+    ({ name }, index) => index === 0 || name.startsWith("archive: StatefulSet deleted while stop"),
+  );
+  test.each(isFullRun ? sampled : quick)("is clear in a storm: $name", async ({ seed, ...workload }) => {
     const faults = randomHalfOfFaults(createRandom(seed));
     const { violation } = await runSchedule(workload, {
       seed,

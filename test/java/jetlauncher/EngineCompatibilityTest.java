@@ -105,11 +105,9 @@ class EngineCompatibilityTest {
         for (ClassNode own : ownClasses()) {
             for (MethodNode method : own.methods) {
                 for (AbstractInsnNode instruction : method.instructions) {
-                    if (instruction instanceof MethodInsnNode) {
-                        MethodInsnNode call = (MethodInsnNode) instruction;
+                    if (instruction instanceof MethodInsnNode call) {
                         if (engine.lacks(call.owner, call.name + call.desc)) missing.add(call.owner + "." + call.name);
-                    } else if (instruction instanceof FieldInsnNode) {
-                        FieldInsnNode field = (FieldInsnNode) instruction;
+                    } else if (instruction instanceof FieldInsnNode field) {
                         if (engine.lacks(field.owner, field.name + field.desc))
                             missing.add(field.owner + "." + field.name);
                     }
@@ -351,6 +349,8 @@ class EngineCompatibilityTest {
             Class<?> type = load(owner);
             Set<String> members =
                     allMethods(type).stream().map(EngineCompatibilityTest::key).collect(Collectors.toSet());
+            // An interface also has the methods of Object, which reflection does not list.
+            for (Method method : Object.class.getMethods()) members.add(key(method));
             for (Constructor<?> constructor : type.getDeclaredConstructors())
                 members.add("<init>" + Type.getConstructorDescriptor(constructor));
             for (Field field : type.getFields()) members.add(field.getName() + Type.getDescriptor(field.getType()));

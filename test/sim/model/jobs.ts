@@ -236,6 +236,8 @@ export class Jobs {
   }
 
   suspend(job: Job, by: Suspender, members: number): void {
+    // The end of an execution empties the queue of snapshots (`MasterSnapshotContext.onExecutionTerminated`).
+    if (job.status === "COMPLETING") job.endsAtStart = false;
     job.status = "SUSPENDED";
     job.suspendedBy = by;
     job.sizeAtSuspension = members;

@@ -248,14 +248,18 @@ function describeVanishedJobs(assessment: Assessment): string | undefined {
 
 /**
  * Describes the jobs that were suspended after a member loss or on the minority side of a split, and why they have not
- * resumed yet.
+ * resumed yet. Only one check is explained, because advice to wait would contradict another job's need for a decision.
  */
 function describeWaitingJobs({ context }: Assessment): string[] {
   if (!hasLedger(context)) return [];
   const hold = jobsNotOnHold(context);
   if (hold) return [explainCheck(hold)];
-  return suspendedWaitingJobs(context).map((job) => {
-    const blocker = resumeBlocker(context, job);
-    return `Job ${nameAndId(job)} is suspended and has not been resumed yet. ${blocker ? explainCheck(blocker) : "The operator is about to resume it."}`;
-  });
+  const waiting = suspendedWaitingJobs(context).map((job) => ({ job, blocker: resumeBlocker(context, job) }));
+  const explained = waiting.findLast(({ blocker }) => blocker?.accepts) ?? waiting.findLast(({ blocker }) => blocker);
+  const describe = ({ job, blocker }: (typeof waiting)[number]) => {
+    const text = `Job ${nameAndId(job)} is suspended and has not been resumed yet.`;
+    if (!blocker) return `${text} The operator is about to resume it.`;
+    return `${text} ${job === explained?.job ? explainCheck(blocker) : `${capitalizeSentence(blocker.observed)}.`}`;
+  };
+  return [...waiting.filter((each) => each !== explained), ...(explained ? [explained] : [])].map(describe);
 }
