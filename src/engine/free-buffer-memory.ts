@@ -1,3 +1,10 @@
+import { isMarkedAsUntransferable } from "node:worker_threads";
+
+/** False for small buffers, which may be shared constants, and for Node's pool. */
+export function isOwnMemory(memory: ArrayBufferLike): memory is ArrayBuffer {
+  return memory instanceof ArrayBuffer && memory.byteLength > 8_192 && !isMarkedAsUntransferable(memory);
+}
+
 /**
  * Frees the memory of a large buffer immediately. Otherwise it stays allocated until V8 runs a full, stop-the-world
  * collection. V8 does that whenever half of `--max-old-space-size` has been allocated outside its heap, which accounts
@@ -8,5 +15,5 @@
  * to V8.
  */
 export function releaseMemory({ buffer }: Buffer): void {
-  if (buffer instanceof ArrayBuffer && buffer.byteLength > Buffer.poolSize) buffer.transfer(0);
+  if (isOwnMemory(buffer)) buffer.transfer(0);
 }

@@ -1,4 +1,5 @@
 import { createSemaphore, type Semaphore } from "../../lib/semaphore.ts";
+import { isOwnMemory } from "../free-buffer-memory.ts";
 import { withLocation } from "../protocol/errors.ts";
 import { toDataView } from "../protocol/fast-buffer-copy.ts";
 import { partitionForKey, partitionForKeyAt } from "../protocol/hazelcast-serialization.ts";
@@ -172,7 +173,7 @@ class Writer implements MapWriter {
   }
 
   #recycle({ buffer }: Buffer): void {
-    const isOwnAndFull = buffer.byteLength === this.#fullListBytes && buffer.byteLength > Buffer.poolSize;
+    const isOwnAndFull = buffer.byteLength === this.#fullListBytes && isOwnMemory(buffer);
     if (isOwnAndFull && this.#spare.length < this.#limits.requestsInFlight) this.#spare.push(buffer);
   }
 

@@ -88,7 +88,7 @@ final class Pipelines {
                         JoinClause.joinMapEntries((Event event) -> event.value % 3),
                         (Event event, Long factor) -> event.withValue(event.value * factor));
             case "peek":
-                return events.map(event -> event).peek(event -> false, Object::toString);
+                return events.map(event -> event).peek(event -> false, event -> "");
             case "rebalance":
                 return events.rebalance().map(event -> event);
             default:
@@ -103,7 +103,7 @@ final class Pipelines {
 
     private static <T> CompletableFuture<T> later(T result, long millis) {
         CompletableFuture<T> future = new CompletableFuture<>();
-        Object unused = SERVICE.schedule(() -> future.complete(result), millis, TimeUnit.MILLISECONDS);
+        var _ = SERVICE.schedule(() -> future.complete(result), millis, TimeUnit.MILLISECONDS);
         return future;
     }
 }

@@ -23,7 +23,7 @@ final class SlowLink {
     /** Every second connection is silent for the given time at its beginning. */
     static void open(int port, int targetPort, long silentMillis) throws Exception {
         ServerSocket server = new ServerSocket(port, 50, InetAddress.getLoopbackAddress());
-        Object unused = THREADS.submit(() -> {
+        var _ = THREADS.submit(() -> {
             for (int connection = 0; ; connection++) {
                 Socket caller = server.accept();
                 Socket target = new Socket(InetAddress.getLoopbackAddress(), targetPort);
@@ -36,12 +36,12 @@ final class SlowLink {
     private static void forward(Socket from, Socket to, long silentMillis) throws Exception {
         to.setTcpNoDelay(true);
         ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
-        Object unused = THREADS.submit(() -> {
+        var _ = THREADS.submit(() -> {
             Thread.sleep(silentMillis);
             byte[] buffer = new byte[1 << 18];
             for (int length; (length = from.getInputStream().read(buffer)) > 0; ) {
                 byte[] bytes = Arrays.copyOf(buffer, length);
-                Object unusedWrite = writer.schedule(
+                var _ = writer.schedule(
                         () -> {
                             to.getOutputStream().write(bytes);
                             return null;

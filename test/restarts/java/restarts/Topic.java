@@ -86,7 +86,7 @@ public final class Topic {
         int partition = partitionOfKey.computeIfAbsent(event.key, key -> Math.floorMod(key, endOffsets.length));
         endOffsets[partition]++;
         // A failed write shows as an event that the job never reads.
-        Object unused = PRODUCER.send(new ProducerRecord<>(name, partition, event.id, json.getBytes(UTF_8)));
+        var _ = PRODUCER.send(new ProducerRecord<>(name, partition, event.id, json.getBytes(UTF_8)));
     }
 
     void addPartition() throws Exception {
