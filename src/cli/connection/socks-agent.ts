@@ -1,13 +1,11 @@
 import type { Agent } from "node:http";
-import type { Duplex } from "node:stream";
 import { SocksClient } from "socks";
+import { connectThrough, portOf } from "../../kube/client/connect-through-proxy.ts";
 import { withoutBrackets } from "./select-proxy.ts";
 
 /** Makes an agent open its connections through a SOCKS5 proxy. As with kubectl, the proxy resolves the server's name. */
 export function connectThroughSocks(agent: Agent, server: URL, url: URL): Agent {
-  const startTls: (options: object) => unknown = agent.createConnection.bind(agent);
-  const isTls = server.protocol === "https:";
-  const destination = { host: withoutBrackets(server.hostname), port: Number(server.port || (isTls ? 443 : 80)) };
+  const destination = { host: withoutBrackets(server.hostname), port: portOf(server) };
   const proxy = {
     type: 5,
     host: withoutBrackets(url.hostname),
@@ -15,14 +13,10 @@ export function connectThroughSocks(agent: Agent, server: URL, url: URL): Agent 
     userId: decodeURIComponent(url.username),
     password: decodeURIComponent(url.password),
   } as const;
-  return Object.assign(agent, {
-    createConnection(options: object, done: (error: Error | null, socket?: Duplex) => void) {
-      SocksClient.createConnection({ command: "connect", proxy, destination, timeout: 10_000 })
-        .then(({ socket }) => (isTls ? (startTls({ ...options, socket }) as Duplex) : socket))
-        .then(
-          (socket) => done(null, socket),
-          (error: Error) => done(new Error(`SOCKS proxy ${url.host}: ${error.message}`)),
-        );
-    },
-  });
+  return connectThrough(agent, server, () =>
+    SocksClient.createConnection({ command: "connect", proxy, destination, timeout: 10_000 }).then(
+      ({ socket }) => socket,
+      (error: Error) => Promise.reject(new Error(`SOCKS proxy ${url.host}: ${error.message}`)),
+    ),
+  );
 }

@@ -1,10 +1,11 @@
 import { createHash } from "node:crypto";
 import { Agent } from "node:http";
-import { type RequestOptions, Agent as TlsAgent } from "node:https";
+import { type AgentOptions, type RequestOptions, Agent as TlsAgent } from "node:https";
+import { isIP } from "node:net";
 import { checkServerIdentity, createSecureContext } from "node:tls";
 import { urlToHttpOptions } from "node:url";
 import type { KubeConfig } from "@kubernetes/client-node";
-import { HttpProxyAgent, HttpsProxyAgent } from "hpagent";
+import { connectThrough, openTunnel } from "./connect-through-proxy.ts";
 
 /** The server address, connection pool and credentials for one request. */
 interface Route {
@@ -102,34 +103,25 @@ export function serverRoute(server: URL, proxy: string | undefined): Pick<Route,
 
 /** @param proxy an http:// or https:// URL */
 export function createAgent(server: URL, tls: TlsOptions, proxy: string | undefined): Agent {
-  const keepAliveOptions = { keepAlive: true, keepAliveMsecs: keepAliveMillis, timeout: keepAliveMillis };
-  if (server.protocol === "http:")
-    return proxy === undefined
-      ? new Agent(keepAliveOptions)
-      : new HttpProxyAgent({ ...keepAliveOptions, proxy: dialableProxyUrl(proxy) });
-  const { ca, cert, key, rejectUnauthorized, servername } = tls;
-  const options = {
-    ...keepAliveOptions,
+  const keepAlive = { keepAlive: true, keepAliveMsecs: keepAliveMillis, timeout: keepAliveMillis };
+  const agent =
+    server.protocol === "http:" ? new Agent(keepAlive) : new TlsAgent({ ...keepAlive, ...tlsOptions(server, tls) });
+  if (proxy === undefined) return agent;
+  const proxyUrl = new URL(proxy);
+  return connectThrough(agent, server, () => openTunnel(proxyUrl, server, tls.proxyCa));
+}
+
+function tlsOptions(server: URL, { ca, cert, key, rejectUnauthorized, servername }: TlsOptions): AgentOptions {
+  const name = servername || (urlToHttpOptions(server).hostname ?? "");
+  return {
     // Without a shared context, the certificates and key are parsed for every connection.
     // Like kubectl, accept an intermediate CA without its root.
     secureContext: createSecureContext({ ca, cert, key, allowPartialTrustChain: true }),
     ...(rejectUnauthorized !== undefined && { rejectUnauthorized }),
-    ...(servername !== undefined && { servername }),
-  };
-  if (proxy === undefined) return new TlsAgent(options);
-  const name = servername ?? urlToHttpOptions(server).hostname ?? "";
-  return new HttpsProxyAgent({
-    ...options,
-    proxy: dialableProxyUrl(proxy),
-    ...(tls.proxyCa && { proxyRequestOptions: { ca: tls.proxyCa } }),
+    // Node refuses to send an IP address as the name, but the certificate must still have it.
+    servername: isIP(name) ? "" : name,
     checkServerIdentity: (_, certificate) => checkServerIdentity(name, certificate),
-  });
-}
-
-/** Removes the brackets from the proxy's IPv6 hostname, because hpagent dials the hostname verbatim. */
-function dialableProxyUrl(proxy: string): URL {
-  const url = new URL(proxy);
-  return Object.defineProperty(url, "hostname", { value: urlToHttpOptions(url).hostname });
+  };
 }
 
 function fingerprint({ ca, cert, key, rejectUnauthorized, servername }: TlsOptions): string {

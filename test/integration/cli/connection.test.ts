@@ -260,6 +260,11 @@ test.each<[string, Setup, Arrival]>([
 
 test.each<[string, Setup, RegExp]>([
   ["an unknown CA", { user, cluster: withoutCa }, /certificate/],
+  [
+    "a wrong address as the server name",
+    { user, flags: "--tls-server-name=127.0.0.9" },
+    /127.0.0.9 is not in the cert/,
+  ],
   ["a wrong server name", { user, flags: "--tls-server-name=other.test" }, /other.test/],
   [
     "a wrong server name behind SOCKS",
