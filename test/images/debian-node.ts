@@ -21,7 +21,7 @@ export async function debianNodeRecipe(): Promise<Recipe> {
       await ensurePackages(progress, { debootstrap: "/usr/sbin/debootstrap" });
       progress("unpacking a small Debian (about two minutes, once)");
       const system = join(work, "system");
-      const include = "--include=ca-certificates";
+      const include = "--include=ca-certificates,libatomic1";
       await run(["debootstrap", "--variant=minbase", include, "bookworm", system], { timeoutMillis: 1_200_000 });
       for (const unused of [
         "var/cache/apt",

@@ -114,10 +114,15 @@ function addJson(blobs: string, content: object): Descriptor {
   return { digest: `sha256:${digest}`, size: Buffer.byteLength(text) };
 }
 
-/** Copies a program and its shared libraries. The libraries keep the paths at which the program expects them. */
+/** Copies a program and its shared libraries. */
 export async function copyProgram(program: string, root: string, target: string): Promise<void> {
   copyInto(program, root, target);
-  for (const library of await sharedLibraries(program)) copyInto(library, root, library);
+  for (const library of await sharedLibraries(program)) copyInto(library, root, libraryPath(library));
+}
+
+/** An image has no ld.so.cache, so its loader finds libraries only in the standard directories. */
+export function libraryPath(library: string): string {
+  return /^(\/usr)?\/lib(64)?\//.test(library) ? library : join("/usr/lib", basename(library));
 }
 
 /** Returns the paths of the shared libraries of a program or library. The list is empty for a static binary. */

@@ -13,7 +13,7 @@ import type { Progress } from "../cluster/binaries.ts";
 import { ensurePackages } from "../cluster/prerequisites.ts";
 import { run } from "../cluster/run.ts";
 import { cachedLayer } from "./image-cache.ts";
-import { contentKey, copyProgram, type Layer, sharedLibraries } from "./image-writer.ts";
+import { contentKey, copyProgram, type Layer, libraryPath, sharedLibraries } from "./image-writer.ts";
 import { type Jdk, machineJdk } from "./jdk.ts";
 
 /** The location of the Java runtime in the images. */
@@ -116,6 +116,6 @@ async function addLibraries(root: string, home: string): Promise<void> {
   const wanted = new Set<string>();
   for (const file of files) for (const library of await sharedLibraries(file)) wanted.add(library);
   for (const library of wanted) {
-    if (!realpathSync(library).startsWith(own)) await copyProgram(library, root, library);
+    if (!realpathSync(library).startsWith(own)) await copyProgram(library, root, libraryPath(library));
   }
 }

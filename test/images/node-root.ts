@@ -16,7 +16,7 @@ export async function nodeBaseLayer(): Promise<Layer> {
   });
 }
 
-/** Returns the layer's cache key, which changes with the Node version and with this file. */
+/** Returns the layer's cache key, which changes with the Node version and with the code that builds it. */
 export function nodeBaseLayerKey(): string {
-  return contentKey([process.version], [import.meta.filename]);
+  return contentKey([process.version], [import.meta.filename, join(import.meta.dirname, "image-writer.ts")]);
 }
