@@ -147,6 +147,10 @@ export class JobWorld {
       this.#restoreAcceptedAt = this.base.timeline.now;
       for (const history of this.histories.values()) history.mayGoBack = true;
     }
+    // A JetJob that was created again knows of no earlier state, so the cluster's question is the only one.
+    if (isNewAcceptance && this.base.lossAccepted && this.base.ledger?.stateLost) {
+      for (const each of this.histories.values()) each.mayGoBack ||= !each.jetJob.status?.revisions?.length;
+    }
     const history = this.histories.get(object.metadata.labels?.[jobLabel.job] ?? "");
     if (!history) return;
     if (resource === resources.configMaps && author === "person") {
