@@ -42,7 +42,7 @@ const buildOptions = ["--pull-never", "--layers", "--isolation", "chroot"];
 async function ensureBuildah(progress: Progress): Promise<void> {
   await ensurePackages(progress, { buildah: "/usr/bin/buildah" });
   const base = await ensureImage("debian-node", progress);
-  await buildah("pull", `oci-archive:${base.tar}:24-slim`);
+  await buildah("pull", `oci-archive:${base.tar}:26-slim`);
 }
 
 /** Writes a `buildah` wrapper script into `folder`, so that any caller builds with the options used here. */
