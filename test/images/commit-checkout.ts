@@ -15,7 +15,7 @@ const repository = join(import.meta.dirname, "../..");
  */
 export async function cachedCheckout(revision: string): Promise<string> {
   const commit = (await run(["git", "rev-parse", "--verify", `${revision}^{commit}`], { cwd: repository })).trim();
-  const directory = join(cacheDirectory, "checkouts", commit);
+  const directory = join(cacheDirectory, "commits", commit);
   await withLock(`checkout-${commit}`, async () => {
     if (existsSync(directory)) return;
     // The directory gets its final name last, so that an interrupted installation is never taken for a complete one.
@@ -33,9 +33,14 @@ async function extractAndInstall(commit: string, directory: string): Promise<voi
   await run(["git", "archive", `--output=${tar}`, commit], { cwd: repository });
   await run(["tar", "--extract", `--file=${tar}`, `--directory=${directory}`]);
   rmSync(tar);
-  // The only workspace installs a Node binary, which callers do not need.
-  const options = ["--workspaces=false", "--include=dev", "--ignore-scripts", "--no-audit", "--no-fund"];
+  const options = ["--include=dev", "--ignore-scripts", "--no-audit", "--no-fund"];
   await run(["npm", "ci", ...options], { cwd: directory, timeoutMillis: 900_000 });
+}
+
+/** Returns the Node that a checkout was made for. Up to 0.6.0, that is Node 24 from the lockfile, because those programs fail on Node 26. */
+export function nodeOf(checkout: string): string {
+  const own = join(checkout, "node_modules", `node-linux-${process.arch}`, "bin", "node");
+  return existsSync(own) ? own : process.execPath;
 }
 
 /** Bundles the operator into `target` with the bundler script of the given checkout. */

@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import { bundleOperatorFrom, cachedCheckout } from "./commit-checkout.ts";
+import { bundleOperatorFrom, cachedCheckout, nodeOf } from "./commit-checkout.ts";
 import type { Recipe } from "./image-cache.ts";
-import { contentKey } from "./image-writer.ts";
+import { contentKey, copyInto } from "./image-writer.ts";
 import { nodeBaseLayer, nodeBaseLayerKey } from "./node-root.ts";
 import { operatorImageConfig } from "./operator.ts";
 
@@ -14,7 +14,9 @@ export function releasedOperatorRecipe(commit: string): Recipe {
       [import.meta.filename, join(import.meta.dirname, "commit-checkout.ts")],
     ),
     async build(root) {
-      await bundleOperatorFrom(await cachedCheckout(commit), join(root, "app"));
+      const checkout = await cachedCheckout(commit);
+      await bundleOperatorFrom(checkout, join(root, "app"));
+      copyInto(nodeOf(checkout), root, "usr/local/bin/node");
       return { base: await nodeBaseLayer(), config: operatorImageConfig };
     },
   };

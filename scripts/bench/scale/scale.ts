@@ -5,7 +5,7 @@ import process from "node:process";
 import { parseArgs } from "node:util";
 import { ensureBinaries } from "../../../test/cluster/binaries.ts";
 import { cacheDirectory } from "../../../test/cluster/paths.ts";
-import { bundleOperatorFrom, cachedCheckout } from "../../../test/images/commit-checkout.ts";
+import { bundleOperatorFrom, cachedCheckout, nodeOf } from "../../../test/images/commit-checkout.ts";
 import { operatorBundle } from "../../bundle.ts";
 import { inNetworkNamespace } from "../../isolated.ts";
 import { command, StageFailed } from "../../stages.ts";
@@ -59,6 +59,7 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
       const task = {
         ...common,
         program,
+        node: nodeOf(sourceRoot),
         nodeOptions: readNodeOptions(join(sourceRoot, "Dockerfile")),
         crd: join(sourceRoot, crdPath),
         resultsPath: join(directory, "results.json"),
@@ -75,7 +76,7 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
 }
 
 /** @throws StageFailed as soon as the operator exceeds its memory limit */
-async function measure(task: Omit<ScaleTask, "node">, signal: AbortSignal): Promise<readonly Phase[]> {
+async function measure(task: ScaleTask, signal: AbortSignal): Promise<readonly Phase[]> {
   const limit = createMemoryLimit(task.memoryMiB);
   const exceeded = new AbortController();
   const failure = new StageFailed(`the operator does not fit into its memory limit of ${task.memoryMiB} MiB`);
@@ -83,7 +84,7 @@ async function measure(task: Omit<ScaleTask, "node">, signal: AbortSignal): Prom
   // A cached file counts for the cgroup that read it first, so the operator gets an uncached copy of Node, as in a pod.
   const node = join(cacheDirectory, `bench-node-${process.pid}`);
   try {
-    await command(["install", process.execPath, node]);
+    await command(["install", task.node, node]);
     await command(["dd", `of=${node}`, "oflag=nocache", "conv=notrunc,fdatasync", "count=0", "status=none"]);
     const program = join(import.meta.dirname, "scale-isolated.ts");
     await command(
