@@ -11,6 +11,7 @@ import type { Imitation } from "./imitated-pod.ts";
 import { type Measured, runMeasured } from "./measured-process.ts";
 
 export interface JobPaths {
+  readonly node?: string | undefined;
   /** Directory of the bundle that the operator image contains. */
   readonly program: string;
   /** Directory that takes the place of the archive volume. */
@@ -40,7 +41,7 @@ const imageEnvironment = Object.fromEntries((operatorImageConfig.Env ?? []).map(
  */
 export async function runArchiveJob(
   task: ArchiveTask,
-  { program, volume, imitation }: JobPaths,
+  { program, volume, imitation, node = process.execPath }: JobPaths,
   backup?: LiveBackupOptions,
 ): Promise<JobRun> {
   const { command = [], args = [], env = [] } = jobContainer(task);
@@ -56,7 +57,7 @@ export async function runArchiveJob(
     PATH: process.env["PATH"],
     ...(imitation && { JET_BENCH_POD: JSON.stringify(imitation), NODE_OPTIONS: `--import=${imitation.module}` }),
   };
-  const commandLine = [...withPrivateDev, process.execPath, ...profilingFlags(), ...argv.slice(1)];
+  const commandLine = [...withPrivateDev, node, ...profilingFlags(), ...argv.slice(1)];
   const { output, ...used } = await runMeasured(commandLine, environment, backup?.started);
   return { ...(JSON.parse(output) as ArchiveJobResult), ...used };
 }

@@ -45,7 +45,12 @@ async function measure(side: Side, workload: Filled, content: number, purpose: "
   await target.clear();
   await Promise.all([source.rest(), target.rest()]);
   const volume = mkdtempSync(join(directory, "volume-"));
-  const paths = { program: join(directory, side), volume, ...(purpose === "Measure" && { imitation }) };
+  const paths = {
+    program: join(directory, side),
+    node: side === "earlier" ? settings.earlierNode : undefined,
+    volume,
+    ...(purpose === "Measure" && { imitation }),
+  };
   const task = { nonce: "0123456789abcdef", clusterName, size: members, mapStores: {} };
   const saved = await runArchiveJob({ ...task, kind: "save", members: source.hosts }, paths);
   if (saved.dropped) throw new Error(`the save is incomplete: ${JSON.stringify(saved)}`);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { parseArgs } from "node:util";
 import { build } from "esbuild";
-import { bundleOperatorFrom, cachedCheckout } from "../../test/images/commit-checkout.ts";
+import { bundleOperatorFrom, cachedCheckout, nodeOf } from "../../test/images/commit-checkout.ts";
 import { engineClassPath } from "../../test/integration/engine/members.ts";
 import { bundleOperator } from "../bundle.ts";
 import { inNetworkNamespace } from "../isolated.ts";
@@ -17,6 +17,8 @@ export interface SaveBenchmark {
   /** Holds the copies, and the bundles in `earlier` and `current`. */
   readonly directory: string;
   readonly against: string;
+  /** The Node of the earlier commit. */
+  readonly earlierNode?: string;
   readonly rounds: number;
   readonly workloads: readonly Workload[];
   /** The size of both clusters. */
@@ -60,13 +62,17 @@ export async function benchSave(argv: readonly string[], signal: AbortSignal): P
     // Do this outside the network namespace, because the engine and packages may have to be downloaded.
     await engineClassPath(engineVersion);
     for (const side of ["earlier", "current"]) mkdirSync(join(task.directory, side));
-    await bundleOperatorFrom(await cachedCheckout(task.against), join(task.directory, "earlier"));
+    const checkout = await cachedCheckout(task.against);
+    await bundleOperatorFrom(checkout, join(task.directory, "earlier"));
     await bundleOperator(join(task.directory, "current"));
     // As TypeScript, it would make each thread load a compiler.
     const entryPoints = [join(import.meta.dirname, "imitated-pod.ts")];
     await build({ entryPoints, outfile: join(task.directory, "imitated-pod.mjs"), format: "esm" });
     const program = join(import.meta.dirname, "save-isolated.ts");
-    await command(inNetworkNamespace([process.execPath, program, JSON.stringify(task)]), { signal });
+    await command(
+      inNetworkNamespace([process.execPath, program, JSON.stringify({ ...task, earlierNode: nodeOf(checkout) })]),
+      { signal },
+    );
   } finally {
     rmSync(task.directory, { recursive: true });
   }

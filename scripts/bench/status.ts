@@ -20,7 +20,7 @@ import {
   removeWithClusters,
   restrictedNamespace,
 } from "../../test/e2e/support/operator/operator-release.ts";
-import { cachedCheckout } from "../../test/images/commit-checkout.ts";
+import { cachedCheckout, nodeOf } from "../../test/images/commit-checkout.ts";
 import { parsePositiveInteger } from "./arguments.ts";
 
 const namespace = "jet-bench-status";
@@ -82,8 +82,8 @@ export async function benchStatus(argv: readonly string[], signal: AbortSignal):
     await applyDefinitions();
     const versions = [...(values.against === undefined ? [] : [values.against]), "this checkout"];
     for (const version of versions) {
-      const program = version === "this checkout" ? undefined : join(await cachedCheckout(version), "src/main.ts");
-      const seconds = await measure(program, rounds, signal);
+      const checkout = version === "this checkout" ? undefined : await cachedCheckout(version);
+      const seconds = await measure(checkout, rounds, signal);
       console.log(`\n${version}\n\n| | s until the status reports it: median | longest |\n|---|---|---|`);
       for (const [name, all] of seconds)
         console.log(`| ${name} | ${median(all).toFixed(1)} | ${all.at(-1)?.toFixed(1)} |`);
@@ -94,13 +94,13 @@ export async function benchStatus(argv: readonly string[], signal: AbortSignal):
   }
 }
 
-async function measure(program: string | undefined, rounds: number, signal: AbortSignal) {
+async function measure(checkout: string | undefined, rounds: number, signal: AbortSignal) {
   await restrictedNamespace(namespace);
   const operator = await startOperatorProcess(
     "bench-status",
     namespace,
     { "archive-image": "none/none:1" },
-    program === undefined ? undefined : { argv: [process.execPath, program] },
+    checkout === undefined ? undefined : { argv: [nodeOf(checkout), join(checkout, "src/main.ts")] },
   );
   const cluster = testedCluster(namespace, "orders");
   const seconds = new Map<string, number[]>(faults.map(({ name }) => [name, []]));
