@@ -59,12 +59,11 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
       const task = {
         ...common,
         program,
-        node: nodeOf(sourceRoot),
         nodeOptions: readNodeOptions(join(sourceRoot, "Dockerfile")),
         crd: join(sourceRoot, crdPath),
         resultsPath: join(directory, "results.json"),
       };
-      const phases = await measure(task, signal);
+      const phases = await measure(task, nodeOf(sourceRoot), signal);
       all[version] = phases;
       console.log(`\n${clusters} clusters, ${version}\n\n${tableHead}`);
       for (const phase of phases) console.log(tableLine(phase, clusters));
@@ -76,7 +75,7 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
 }
 
 /** @throws StageFailed as soon as the operator exceeds its memory limit */
-async function measure(task: ScaleTask, signal: AbortSignal): Promise<readonly Phase[]> {
+async function measure(task: Omit<ScaleTask, "node">, binary: string, signal: AbortSignal): Promise<readonly Phase[]> {
   const limit = createMemoryLimit(task.memoryMiB);
   const exceeded = new AbortController();
   const failure = new StageFailed(`the operator does not fit into its memory limit of ${task.memoryMiB} MiB`);
@@ -84,7 +83,7 @@ async function measure(task: ScaleTask, signal: AbortSignal): Promise<readonly P
   // A cached file counts for the cgroup that read it first, so the operator gets an uncached copy of Node, as in a pod.
   const node = join(cacheDirectory, `bench-node-${process.pid}`);
   try {
-    await command(["install", task.node, node]);
+    await command(["install", binary, node]);
     await command(["dd", `of=${node}`, "oflag=nocache", "conv=notrunc,fdatasync", "count=0", "status=none"]);
     const program = join(import.meta.dirname, "scale-isolated.ts");
     await command(
