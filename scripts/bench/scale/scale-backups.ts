@@ -5,9 +5,10 @@ import type { V1CronJob, V1Pod, V1PodStatus } from "@kubernetes/client-node";
 import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 
-/** Starts what the schedules would start within an hour. */
-export async function startBackups(client: KubeClient): Promise<void> {
-  for (const { metadata, spec } of (await client.list<V1CronJob & KubeObject>(resources.cronJobs)).items) {
+/** Starts what the schedules would start within an hour, and returns their number. */
+export async function startBackups(client: KubeClient): Promise<number> {
+  const { items } = await client.list<V1CronJob & KubeObject>(resources.cronJobs);
+  for (const { metadata, spec } of items) {
     const { namespace = "", name, uid } = metadata;
     const ownerReferences = [{ apiVersion: "batch/v1", kind: "CronJob", name, uid, controller: true }];
     const job = {
@@ -18,6 +19,7 @@ export async function startBackups(client: KubeClient): Promise<void> {
     };
     await client.create({ resource: resources.jobs, namespace, name: "" }, job, { fieldManager: "person" });
   }
+  return items.length;
 }
 
 let backups = 0;

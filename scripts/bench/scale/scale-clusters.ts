@@ -112,7 +112,8 @@ export async function createScaleClusters(
       await until("all JetClusters to be Ready", all, { timeoutMillis, everyMillis: 500 });
     },
     async backUp(count) {
-      await startBackups(client);
+      // Earlier releases make no backups by default.
+      if ((await startBackups(client)) === 0) return;
       const all = async () => (countWith("BackedUp") === count ? true : undefined);
       await until("all backups to be recorded", all, { timeoutMillis: 30 * minute, everyMillis: 500 });
     },

@@ -1,19 +1,24 @@
+import type { JetJobSpec } from "../../../src/api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
+import type { StoredObject } from "../model/api-server.ts";
 import { executionRecordsIn } from "../model/archive-program.ts";
 import type { Job } from "../model/jobs.ts";
 import { upgradeAcceptedCounter } from "../move-user-actions.ts";
 import type { World } from "../world.ts";
 import type { Invariant } from "./invariant.ts";
 
-/** When each JetJob was last deleted, by name. */
+/** When each JetJob was last deleted, by the name of its job. */
 const deletions = new WeakMap<World, Map<string, number>>();
 /** The longest time for which the operator can still act on a JetJob that is gone. */
 const lagMillis = 25_000;
 
+const jobNameOf = ({ metadata, spec }: StoredObject) => (spec as Partial<JetJobSpec>).jobName ?? metadata.name;
+
 function hadJetJobAtStop(world: World, name: string): boolean {
   const stopBegan = world.archiveTruth.stopped?.operationSince ?? world.timeline.now;
   return (
-    world.api.get(jetJobResource, name) !== undefined || (deletions.get(world)?.get(name) ?? 0) >= stopBegan - lagMillis
+    world.api.list(jetJobResource).map(jobNameOf).includes(name) ||
+    (deletions.get(world)?.get(name) ?? 0) >= stopBegan - lagMillis
   );
 }
 
@@ -22,7 +27,7 @@ export const upgradeAccepted: Invariant = {
   message: "jobs are left to be resubmitted only if the user has accepted that",
   committed(world, { resource, type, object }) {
     if (resource === jetJobResource && type === "DELETED")
-      deletions.set(world, new Map(deletions.get(world)).set(object.metadata.name, world.timeline.now));
+      deletions.set(world, new Map(deletions.get(world)).set(jobNameOf(object), world.timeline.now));
     return undefined;
   },
   restored(world, { task, restoring }) {

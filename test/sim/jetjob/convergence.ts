@@ -81,7 +81,7 @@ function stateProblem({ base, foreignJobs }: JobWorld, history: JobHistory, jetJ
   const { spec, metadata, status } = jetJob;
   if (metadata.deletionTimestamp !== undefined) return "the deletion does not finish";
   if (status?.observedGeneration !== metadata.generation) return "the status is out of date";
-  const job = base.engine.largest?.jobs.named(metadata.name);
+  const job = base.engine.largest?.jobs.named(history.jobName);
   const program = requestedProgram(spec);
   const isRunning = job?.status === "RUNNING";
   const isJustified: Record<string, boolean> = {
@@ -126,8 +126,8 @@ function leftoverProblem(world: JobWorld, jetJob: JetJob): string | undefined {
 }
 
 /** Retained state consists of the ledger, the copies and a job that does not run. */
-function retentionProblem(world: JobWorld, { name, wasLedgerDeleted }: JobHistory): string | undefined {
-  const job = world.base.engine.largest?.jobs.named(name);
+function retentionProblem(world: JobWorld, { name, jobName, wasLedgerDeleted }: JobHistory): string | undefined {
+  const job = world.base.engine.largest?.jobs.named(jobName);
   const isOwn = job && !world.foreignJobs.has(job.id) && !wasLedgerDeleted;
   if (isOwn && job.status !== "SUSPENDED" && !world.resumedByHand.has(job.id))
     return `its retained job ${job.id} is ${job.status}`;
@@ -136,10 +136,10 @@ function retentionProblem(world: JobWorld, { name, wasLedgerDeleted }: JobHistor
 }
 
 function deletionProblem(world: JobWorld, history: JobHistory): string | undefined {
-  const { name, wasLedgerDeleted, jetJob } = history;
+  const { name, jobName, wasLedgerDeleted, jetJob } = history;
   const hasLedger = world.base.api.get(resources.configMaps, jobChildNames(name).ledger) !== undefined;
   if (hasLedger && jetJob.spec.deletionPolicy !== "Cancel") return retentionProblem(world, history);
-  const job = world.base.engine.largest?.jobs.named(name);
+  const job = world.base.engine.largest?.jobs.named(jobName);
   // A restore brings back what the archive holds, and the record of a job can have been in the deleted ledger.
   if (job && !world.foreignJobs.has(job.id) && !wasLedgerDeleted && !world.wasRestored)
     return `its job ${job.id} is left`;

@@ -35,10 +35,10 @@ export interface JobInvariant {
 const cacheLagMillis = 15_000 + observationWindowMillis;
 
 const oneVersion: JobInvariant = {
-  holds({ base }, { name }) {
+  holds({ base }, { jobName }) {
     if (base.engine.subclusters.length < 2) return undefined;
     const running = base.engine.subclusters
-      .flatMap(({ jobs }) => jobs.named(name) ?? [])
+      .flatMap(({ jobs }) => jobs.named(jobName) ?? [])
       .filter(({ status }) => status === "RUNNING");
     const ids = new Set(running.map(({ id }) => id));
     return ids.size > 1 ? `${[...ids].join(" and ")} run together` : undefined;

@@ -107,6 +107,11 @@ export class JobHistory {
     return isRequested && initialSnapshot === undefined && this.committed.program !== program;
   }
 
+  /** The job's name in the engine. */
+  get jobName(): string {
+    return this.jetJob.spec.jobName ?? this.name;
+  }
+
   /**
    * Returns the index of the unused start that a job has applied, or -1. A job that starts from scratch anyway does not
    * use up a start that was set after its program, because its rollout may already have been under way.

@@ -124,7 +124,7 @@ export class JobWorld {
 
   #historyOf(command: Command): JobHistory | undefined {
     if (command.kind === "DeleteSnapshot") return this.histories.get(command.name.split(".")[0] ?? "");
-    if (command.kind !== "Submit") return this.histories.get(this.deploymentOf(command.jobId)?.name ?? "");
+    if (command.kind !== "Submit") return this.#historyOfJob(this.deploymentOf(command.jobId)?.name);
     return [...this.histories.values()].find(({ jetJob }) => command.key.startsWith(`${jetJob.metadata.uid}/`));
   }
 
@@ -133,6 +133,10 @@ export class JobWorld {
     const state = currentState(job);
     if (state) this.#accounted.set(job, state);
     this.base.note(`job ${job.id} of ${job.deployment?.program} starts at record ${state?.position}: ${job.status}`);
+  }
+
+  #historyOfJob(jobName: string | undefined): JobHistory | undefined {
+    return this.histories.values().find((history) => history.jobName === jobName);
   }
 
   #committed(commit: Commit): void {
@@ -209,7 +213,7 @@ export class JobWorld {
   /** The engine may discard the side on which a job has made progress. The operator cannot prevent that. */
   #merged(): void {
     for (const history of this.histories.values()) {
-      const job = this.base.engine.largest?.jobs.named(history.name);
+      const job = this.base.engine.largest?.jobs.named(history.jobName);
       const state = job?.snapshot && currentState(job);
       if (state && state.position < history.committed.position) history.mayGoBack = true;
     }
@@ -219,7 +223,7 @@ export class JobWorld {
     subcluster.jobs.takeDueSnapshots(job);
     const { deployment, id } = job;
     if (!deployment) return;
-    const history = this.histories.get(deployment.name);
+    const history = this.#historyOfJob(deployment.name);
     const { program } = deployment;
     if (!this.#deployments.has(id)) history?.accepted(id, program, this.base.timeline.now);
     if (!job.snapshot) history?.lacksSnapshot(job, this.base.timeline.now);
