@@ -28,7 +28,7 @@ spec:
     - name: archive
       # Use the operator's image. To look it up, run:
       # kubectl get deployment -n jet-operator jet-operator -o jsonpath='{.spec.template.spec.containers[0].image}'
-      image: registry.example.com/jet-operator:0.6.0
+      image: registry.example.com/jet-operator:0.7.0
       command: [node, --max-semi-space-size=2, --max-old-space-size=64, /app/archive.mjs]
       args: [verify, /archive]
       resources:

@@ -18,13 +18,12 @@ const errorProne = [
   "io.github.eisop:dataflow-errorprone:3.41.0-eisop1",
 ];
 const compilerPackages = ["api", "code", "comp", "file", "main", "model", "parser", "processing", "tree", "util"];
-/** These checks ask for syntax that Java 8 lacks, for Guava, for a package around a test program, or for `equals` on class loaders. */
+/** These checks ask for syntax that Java 8 lacks, for Guava, or for a package around a test program of one file. */
 const disabledChecks = [
   "StatementSwitchToExpressionSwitch",
   "PatternMatchingInstanceof",
   "StringSplitter",
   "DefaultPackage",
-  "ReferenceEquality",
 ];
 
 /** What the programs of the integration and end-to-end tests may use. */

@@ -48,6 +48,7 @@ public final class ExpiryBatch {
     }
 
     /** Returns null if the entries are too large. */
+    @SuppressWarnings("ReferenceEquality")
     public byte[] read(byte[] pointers, int count) throws ReflectiveOperationException {
         MapEntriesWithCursor batch = store.fetchEntries(parsePointers(pointers), count);
         List<Map.Entry<Data, Data>> permanent = new ArrayList<>();

@@ -62,6 +62,7 @@ final class KafkaTopicIds {
     }
 
     /** Looks only when the client has new metadata or the source has new partitions. */
+    @SuppressWarnings("ReferenceEquality")
     Set<Object> recreated() {
         Set<Object> recreated = new HashSet<>();
         Object latest = call(fetch, metadata);

@@ -25,6 +25,7 @@ final class StuckReads {
     }
 
     /** Both reads start at the same offset, so the source can take whichever ends first. */
+    @SuppressWarnings("ReferenceEquality")
     void onUnreadEvent(int index, long now) {
         CompletableFuture<?> read = reads.get()[index];
         if (read.isDone() || read != suspected[index]) {

@@ -140,6 +140,7 @@ public final class ClassFields {
                 && !BuildInfoProvider.getBuildInfo().getVersion().startsWith("4.");
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private boolean isSavedByField(Class<?> type) {
         if (type.getClassLoader() != program || type.isEnum() || Modifier.isAbstract(type.getModifiers())) return false;
         if (isAny(type, DataSerializable.class, Portable.class, Externalizable.class, Collection.class, Map.class))
@@ -184,6 +185,7 @@ public final class ClassFields {
         owners.remove(owner);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     private List<Field> savedFields(Class<?> type) {
         List<Field> fields = new ArrayList<>();
         for (Class<?> owner = type; owner.getClassLoader() == program; owner = owner.getSuperclass()) {

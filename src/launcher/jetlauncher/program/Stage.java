@@ -32,7 +32,7 @@ final class Stage {
     private final Set<Stage> before = new HashSet<>();
     private final Set<Stage> after = new HashSet<>();
 
-    @SuppressWarnings("unchecked")
+    @SuppressWarnings({"unchecked", "ReferenceEquality"})
     private Stage(String name, Object definition) throws IOException, ReflectiveOperationException {
         this.name = name;
         this.definition = definition;
