@@ -32,6 +32,7 @@ export async function openTunnel(proxy: URL, server: URL, ca: string[] | undefin
   const target = `${server.hostname}:${portOf(server)}`;
   const headers = {
     host: target,
+    connection: "keep-alive",
     ...(auth && { "proxy-authorization": `Basic ${Buffer.from(auth).toString("base64")}` }),
   };
   // Node would otherwise take the TLS name from the Host header. An IP address must not be sent as one.

@@ -11,7 +11,7 @@ import { run } from "../../../cluster/run.ts";
 
 export type InstalledPlugin = Awaited<ReturnType<typeof installPlugin>>;
 
-/** Installs the npm package in a temporary folder. It runs on the machine's Node, and not on the one of the project's scripts. */
+/** Installs the npm package in a temporary folder. */
 export async function installPlugin() {
   const directory = mkdtempSync(join(tmpdir(), "installed-plugin-"));
   const PATH = [join(directory, "node_modules", ".bin"), dirname(binary("kubectl")), process.env["PATH"]].join(

@@ -39,12 +39,13 @@ export function interruptChange(
   const isUrgent = heldPods(context).length > 0;
   // A half-withdrawn scale-up may be interrupted too, because its even size ensures that another change follows.
   const isHalfWithdrawn = size > formedSize && size % 2 === 0;
-  if (step.kind !== "wait" || (quorumBase !== size && !isUrgent && !isHalfWithdrawn)) return undefined;
+  if (!isHeldUp(step) || (quorumBase !== size && !isUrgent && !isHalfWithdrawn)) return undefined;
   const absent = findAbsentMember(context);
-  if (!absent || !passes(context, markersCounted) || repair(context, step)) return undefined;
+  if (!absent || !passes(context, markersCounted) || mayRepair(context, step)) return undefined;
   const holdsUpWork = isStopRequested(context) || holdsUpJetJob(context);
   const dueAt = Date.parse(at) + (lackedPod || holdsUpWork ? newPodMillis : newNodeMillis);
   if (context.now < dueAt && !isUrgent) {
+    if (step.kind !== "wait") return undefined;
     const outlook = `otherwise the change is interrupted at ${new Date(dueAt).toISOString()}, and jobs and backups continue`;
     return { ...step, for: { ...step.for, remedy: `${step.for.remedy}; ${outlook}` } };
   }
@@ -54,6 +55,17 @@ export function interruptChange(
   const pending = recordPendingSuspensions(context, { jobs: suspended ?? [], from: size });
   const ledger = { ...interruptMembershipChange(pending, observationTime(context), cause), formedSize: size };
   return planEffect(context, { kind: "WriteLedger", ledger }, `the change is interrupted, because ${cause}`);
+}
+
+/** A hanging job that would lose its quorum blocks a scale-down for as long as the pod is absent. */
+function isHeldUp(step: Step): boolean {
+  return step.kind === "wait" || (step.kind === "blocked" && step.by.some(({ check }) => check === "JobsWouldStrand"));
+}
+
+/** The removal of the absent pod can wait for a hanging job too, which may never end. */
+function mayRepair(context: LedgerContext, step: Step): boolean {
+  const next = repair(context, step);
+  return next !== undefined && !(next.kind === "wait" && next.for.check === "JobMoving");
 }
 
 /** The JetJobs of jobs that the change has suspended always wait, and those jobs must not resume beside a crash loop. */

@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { recordMembershipChange } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { type Case, formedLedger, now, observe, uuidAt } from "../../observation-fixture.ts";
@@ -73,4 +73,35 @@ test.each<[string, Case]>([
   ],
 ])("keeps the change if %s", (_, scenario) => {
   expect(plannedLedger(observe(scenario)) ?? scenario.ledger).toHaveProperty("changing");
+});
+
+describe("a scale-down that lacks a pod, beside a hanging job", () => {
+  const protectedJob = { protected: true, quorum: 2, snapshot: { id: 7, startedAt: 1_000, endedAt: 2_000 } };
+  const hanging = { ...protectedJob, id: "a", status: "COMPLETING", snapshotDelay: "Blocked" } as const;
+  const shrinking = (minutes: number, listed: readonly string[], more: Partial<Case> = {}) => {
+    const [at, suspended] = [minutesAgo(minutes), listed.map((id) => ({ id, refresh: true }))];
+    return observe({
+      size: 3,
+      spec: { replicas: 1 },
+      ledger: formedLedger(3, { changing: { since: at, at, replicas: 3, to: 1, suspended } }),
+      jobs: [hanging],
+      pod: {
+        1: { ready: false, address: undefined, startedAt: undefined, waitingReason: "Unschedulable", createdAt: 0 },
+      },
+      subclusters: [[0, 2]],
+      ...more,
+    });
+  };
+
+  test("resumes the other jobs after 15 minutes, and then ends", () => {
+    const jobs = [hanging, { ...protectedJob, id: "b", status: "SUSPENDED", suspension: "" } as const];
+    expect(plan(shrinking(14, ["a", "b"], { jobs }))).toMatchObject({ kind: "wait", for: { check: "JobMoving" } });
+    expect(plan(shrinking(15, ["a", "b"], { jobs }))).toMatchObject({ effect: { kind: "ResumeJob", job: "b" } });
+    expect(plannedLedger(shrinking(15, ["a"]))?.lastOperation?.result).toBe("Abandoned");
+  });
+
+  test("gives way to a stop, also if the job was submitted after it began", () => {
+    const spec = { replicas: 1, suspend: true };
+    expect(plannedLedger(shrinking(1, [], { spec }))?.lastOperation?.result).toBe("Abandoned");
+  });
 });
