@@ -102,7 +102,7 @@ export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --director
        archive fetch-jar s3://BUCKET/KEY|URL --file FILE
 
   --directory DIRECTORY   the archive volume, or its directory of backups
-  --name NAME             select one archive by number or directory name (default: the newest valid one);
+  --name NAME             select one archive by ID, number or directory name (default: the newest valid one);
                           to download the archive of a stop by its number, use archive-N
   --keep N                keep only the newest N valid archives in the bucket
   --keep-days N           delete archives older than N days, but always keep the newest
@@ -144,7 +144,7 @@ function parseEndpoint(given: string): string | undefined {
 }
 
 function parseGenerationName(given: string): string | undefined {
-  return /^(?:generation-)?((?:archive-)?[1-9]\d{0,8}(?:-[0-9a-f]{16})?)$/.exec(given)?.[1];
+  return /^(?:generation-|backup-)?((?:archive-)?[1-9]\d{0,8}(?:-[0-9a-f]{16})?)$/.exec(given)?.[1];
 }
 
 function parseOwner(given: string): VolumeOwner | undefined {

@@ -18,7 +18,7 @@ export function chooseDownload(place: string, copies: readonly BucketCopy[], nam
   if (latest && rival) {
     const problem =
       `two copies qualify: ${describeWithSize(latest)}, and ${describeWithSize(rival)}; ` +
-      "only you know which state you want, so recover again with the ID of that copy in --name";
+      `only you know which state you want, so recover again with ${nameOption(latest)}, or with ${nameOption(rival)}`;
     throw new ArchiveError(place, problem);
   }
   const chosen = latest ?? newestComplete(place, copies);
@@ -29,6 +29,8 @@ export function chooseDownload(place: string, copies: readonly BucketCopy[], nam
     throw new ArchiveError(place, `${describeSkip(skip)}; to start empty, delete the objects under the prefix`);
   return { chosen, latest, skips: skipped.map(describeSkip) };
 }
+
+const nameOption = ({ kind, number, nonce }: BucketCopy) => `--name set to ${kind}-${number}-${nonce}`;
 
 function describeWithSize(copy: BucketCopy): string {
   return `${describeCopy(copy)} (${formatShortSize(copy.bytes)}, by the JetCluster with the UID ${copy.writer})`;

@@ -218,6 +218,10 @@ describe("another JetCluster with the same prefix", () => {
     await markGeneration(interim, "interim");
     expect((await empty.catchUp(interim)).result.otherWriter).toEqual(naming("original"));
     expect(await question()).toEqual(asksAbout(nonce, interim.nonce));
+    const offered = [...JSON.stringify(await question()).matchAll(/--name set to ([\w-]+)/g)].map(([, id]) => id);
+    const recovered = [];
+    for (const id of offered) recovered.push((await recover(`--name=${id}`)).nonce);
+    expect(recovered).toEqual([nonce, interim.nonce]);
   });
 
   test.each(["backUp", "stop"] as const)("that began empty does not supersede the original's %s", async (action) => {
