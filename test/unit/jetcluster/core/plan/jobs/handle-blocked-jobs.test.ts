@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { JobFacts } from "../../../../../../src/jetcluster/core/model/jobs/engine-job-facts.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
-import { type Case, formedLedger, observe } from "../../observation-fixture.ts";
+import { type Case, formedLedger, now, observe } from "../../observation-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
 
 const snapshot = { id: 7, startedAt: 1_000, endedAt: 2_000 };
@@ -43,7 +43,7 @@ test.each([
 ])("with the members %j and a hanging job that needs four, a scale-down plans: %s", (members, kind) => {
   const spec = { replicas: 3, jobs: { quorumRefresh: "Automatic" } } as const;
   const job = { id: "a", protected: true, quorum: 4, snapshot, ...hanging } as JobFacts;
-  const at = "2026-01-01T00:00:00Z";
+  const at = new Date(now).toISOString();
   const unschedulable = {
     ready: false,
     address: undefined,
