@@ -31,7 +31,8 @@ export const abandonedAfterMillis = dayMillis;
 export function prune<C extends Copy>(catalog: readonly C[], policy: Policy): C[] {
   const { place, kind, added, now, days = Infinity } = policy;
   const [own, others] = [ownCopies(catalog, policy, kind), ownCopies(catalog, policy, otherKind(kind))];
-  const removable = (copies: C[]) => copies.filter((copy) => !isProtected(copy, policy));
+  const spared = sparedCopies(own, policy);
+  const removable = (copies: C[]) => copies.filter((copy) => !isProtected(copy, policy) && !spared.includes(copy));
   if (place === "volume") {
     // A backup's lock does not cover the archives.
     const reach = kind === "archive" ? [...own, ...others] : own;
@@ -76,6 +77,13 @@ const has =
   ({ marks }: Pick<Copy, "marks">) =>
     wanted.some((mark) => marks.includes(mark));
 
+const isFinished = ({ state }: Copy) => state === "complete" || state === "damaged";
+const isGood = (copy: Copy) => !has("doubtful", "interim")(copy);
+
+function earlierCopies<C extends Copy>(folder: readonly C[], { added }: Policy): C[] {
+  return folder.filter((copy) => isComplete(copy) && copy.nonce !== added);
+}
+
 /** Numbers begin at 1 again on a new volume, so only there do they give the order. */
 function ownCopies<C extends Copy>(catalog: readonly C[], policy: Policy, kind: Copy["kind"]): C[] {
   const copies = catalog
@@ -102,14 +110,13 @@ function supersededInterimBackups<C extends Copy>(copies: readonly C[], { noted 
 /** Only complete copies count toward the limits, so a damaged one displaces nothing. */
 function surplus<C extends Copy>(folder: readonly C[], policy: Policy): C[] {
   const { keep = Infinity, days = Infinity, noted, added, now } = policy;
-  const copies = folder.filter(({ state }) => state === "complete" || state === "damaged");
+  const copies = folder.filter(isFinished);
   const counted = copies.filter((copy) => isComplete(copy) && !has("interim", "extra")(copy));
   const olderThanNewest = (count: number) => {
     const last = counted[count - 1];
     return last ? copies.slice(copies.indexOf(last) + 1) : [];
   };
-  const earlier = copies.filter((copy) => isComplete(copy) && copy.nonce !== added);
-  const good = earlier.filter((copy) => !has("doubtful", "interim")(copy));
+  const good = earlierCopies(folder, policy).filter(isGood);
   // Doubtful backups share the places that the good ones leave free, and have at least one.
   const isDoubtfulBackup = policy.kind === "backup" && has("doubtful")(policy);
   const places = isDoubtfulBackup ? Math.max(1, keep - good.length) : keep;
@@ -118,8 +125,7 @@ function surplus<C extends Copy>(folder: readonly C[], policy: Policy): C[] {
   // After a stop, `noted` names its archive, and does not protect the previous backup.
   const ageless = noted === undefined || counted.some(({ nonce }) => nonce === noted) ? 1 : 2;
   const expired = olderThanNewest(ageless).filter(({ savedAt }) => added && now - savedAt > days * dayMillis);
-  const spared = sparedCopies(copies, good, policy);
-  return copies.filter((copy) => (displaced.includes(copy) || expired.includes(copy)) && !spared.includes(copy));
+  return copies.filter((copy) => displaced.includes(copy) || expired.includes(copy));
 }
 
 /** Default backups displace no requested one, and a requested one counts only its own kind. */
@@ -129,15 +135,16 @@ function requestedBackups<C extends Copy>(good: readonly C[], policy: Policy, ke
   return good.some(has("default")) ? requested.slice(0, keep - 1) : [];
 }
 
-/** Returns the copies that the new one can replace neither by count nor by age. */
-function sparedCopies<C extends Copy>(copies: readonly C[], good: readonly C[], policy: Policy): C[] {
+/** Returns the copies that the new one cannot replace. */
+function sparedCopies<C extends Copy>(folder: readonly C[], policy: Policy): C[] {
   const { kind, keep, noted } = policy;
+  const copies = folder.filter(isFinished);
+  const earlier = earlierCopies(folder, policy);
+  const good = earlier.filter(isGood);
   // A backup's Job gets `noted` when it is created, and the ledger may have recorded the previous backup since.
   const recorded = copies.findIndex(({ nonce }) => nonce === noted);
   // It may also have been a doubtful one, if the loss was refuted.
-  const recordable = has("doubtful")(policy)
-    ? copies.filter((copy) => isComplete(copy) && copy.nonce !== policy.added)
-    : good;
+  const recordable = has("doubtful")(policy) ? earlier : good;
   const previous = recordable.slice(0, 1).filter((copy) => kind === "backup" && copies.indexOf(copy) < recorded);
   if (has("interim")(policy)) return copies.filter((copy) => !has("interim")(copy));
   if (!has("doubtful")(policy)) return previous;

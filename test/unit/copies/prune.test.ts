@@ -76,6 +76,7 @@ test.each<[string, string, Partial<Policy>, number[]]>([
   ["a lower keep applies at once", "ggg", { keep: 2 }, [1]],
   ["age removes nothing yet", "ggg", { days: 0.5 }, []],
   ["interim backups before the recorded copy go", "giiAi", { kind: "archive", noted: "4", pinned: ["2"] }, [3]],
+  ["the newest of them stays for a doubtful backup", "iig", { marks: ["doubtful"], noted: "3" }, [1]],
   ["they stay if that copy is doubtful", "giD", { kind: "archive", noted: "3" }, []],
   ["an upload goes only after a day", "---", { place: "bucket" }, [1]],
 ])("before a new copy, %s", (_, history, more, removed) => {
