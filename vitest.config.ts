@@ -23,7 +23,15 @@ export default defineConfig({
     reporters: ["default", ...(report === undefined ? [] : [new FileReporter(report)])],
     sequence: { sequencer: SlowFilesFirst },
     projects: [
-      { test: { ...cpuBoundSettings, name: "unit", include: ["test/unit/**/*.test.ts"], testTimeout: 120_000 } },
+      {
+        test: {
+          ...cpuBoundSettings,
+          name: "unit",
+          include: ["test/unit/**/*.test.ts"],
+          setupFiles: ["test/unit/property-seed.ts"],
+          testTimeout: 120_000,
+        },
+      },
       { test: { ...cpuBoundSettings, name: "sim", include: ["test/sim/**/*.test.ts"], testTimeout: 900_000 } },
       {
         test: {
