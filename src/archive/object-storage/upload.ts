@@ -22,13 +22,8 @@ import {
   type Storage,
   writeOwner,
 } from "./bucket-generations-and-owner.ts";
-import {
-  type BucketCopy,
-  defaultMark,
-  listBucketCopies,
-  type MarkTexts,
-  writeMarks,
-} from "./latest/stops-and-marks.ts";
+import { type MarkTexts, writeMarks } from "./latest/mark-objects.ts";
+import { type BucketCopy, defaultMark, listBucketCopies } from "./latest/stops-and-marks.ts";
 import { StorageError } from "./storage-error.ts";
 import { uploadFile } from "./upload-file.ts";
 

@@ -14,15 +14,17 @@ import { openBucket } from "../../../src/archive/object-storage/open-bucket.ts";
 import { parseLocation } from "../../../src/archive/object-storage/parse-storage-url.ts";
 import { openClient } from "../../../src/archive/object-storage/s3/create-s3-client.ts";
 import { S3Bucket } from "../../../src/archive/object-storage/s3/s3-bucket-operations.ts";
-import { listGenerations } from "../../../src/archive/volume/generation-directories.ts";
+import { type Generation, listGenerations } from "../../../src/archive/volume/generation-directories.ts";
 import { claimVolume } from "../../../src/archive/volume/volume-ownership.ts";
 import { until } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
+import { sampleManifest } from "../../unit/archive/format/manifest-fixture.ts";
 import {
   createStoreIdentity,
   listen,
   startProxy,
   startTlsFront,
+  startWriteOnceFront,
 } from "../../unit/archive/object-storage/network-fixture.ts";
 import { saveRandom } from "../../unit/archive/object-storage/random-archive.ts";
 import { startCluster } from "../engine/members.ts";
@@ -336,6 +338,37 @@ describe("archives in an S3 server", () => {
     expect(result.notRemoved).toBeUndefined();
     expect(result.millis).toBeGreaterThan(1_000);
     expect(await unfinished()).toEqual([]);
+  });
+
+  test("are completed, discarded and chosen again although the bucket refuses overwrites and deletions", async () => {
+    await using front = await startWriteOnceFront(store.endpoint);
+    const run = (command: string, volume: string, ...flags: string[]) =>
+      runAgainstStore(command, "s3://backups/demo/once", `--endpoint=${front.url}`, `--directory=${volume}`, ...flags);
+    const volume = await freshVolume();
+    const [older, newer] = [await saveRandom(volume, 1), await saveRandom(volume, 30)];
+    const catchUp = ({ nonce }: Generation, ...flags: string[]) =>
+      run(
+        "catch-up",
+        volume,
+        "--owner=demo/orders",
+        `--uid=${sampleManifest().cluster.uid}`,
+        `--nonce=${nonce}`,
+        ...flags,
+      );
+    const recover = async () => (await run("download", await freshVolume())).result.nonce;
+    expect(await catchUp(older)).toMatchObject({ code: 0 });
+    front.rule.refuses = (path) => path.endsWith("manifest.json");
+    expect(await catchUp(newer)).toMatchObject({ code: 1, errors: naming("AccessDenied") });
+    expect(await recover()).toBe(older.nonce);
+    front.rule.refuses = () => false;
+    expect(await catchUp(newer)).toMatchObject({ code: 0 });
+    expect(await recover()).toBe(newer.nonce);
+    for (const copy of [older, newer, older]) {
+      expect(await catchUp(copy, `--abandoned=2000-01-01T00:00:00Z/${new Date().toISOString()}`)).toMatchObject({
+        code: 0,
+      });
+      expect(await recover()).toBe(copy.nonce);
+    }
   });
 
   test("are listed beyond the first page", async () => {

@@ -10,15 +10,8 @@ import type { CatchUpTask } from "../arguments.ts";
 import type { Storage } from "../bucket-generations-and-owner.ts";
 import { noteFields } from "../describe-copies.ts";
 import { pruneBucket, settleUpload, tryCleanup, upload } from "../upload.ts";
-import {
-  type BucketCopy,
-  incompleteMark,
-  listBucketCopies,
-  locationOf,
-  markKey,
-  stopsOf,
-  writeMarks,
-} from "./stops-and-marks.ts";
+import { withdrawMark, writeMarks } from "./mark-objects.ts";
+import { type BucketCopy, incompleteMark, listBucketCopies, locationOf, stopsOf } from "./stops-and-marks.ts";
 
 /**
  * It only reads the volume and can be repeated, so it may be killed at any time. It deletes no backup.
@@ -42,7 +35,7 @@ export async function catchUp(storage: Storage, task: CatchUpTask, signal: Abort
   const folder = copy.kind === "archive" ? stopsOf(storage) : storage;
   const marks = { ...incompleteMark(task.incompleteMaps), ...Object.fromEntries(plan.marks.map((mark) => [mark, ""])) };
   const uploaded = await upload(storage, owner, copy, signal, { folder, marks });
-  for (const mark of plan.cleared) await storage.bucket.remove(markKey(storage, copy, mark), signal);
+  for (const mark of plan.cleared) await withdrawMark(storage, copy, mark, signal);
   for (const each of plan.added) await writeMarks(storage, each.copy, { [each.mark]: "" }, signal);
   const { copies, latest, rival } = await settleUpload(storage, nonce, uploader, signal);
   const notRemoved = await tryCleanup(async () => {

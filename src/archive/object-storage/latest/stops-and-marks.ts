@@ -5,25 +5,18 @@
 
 import { parseStoredJson } from "../../../api/common/parse-stored-json.ts";
 import { type IncompleteMap, incompleteMapSchema } from "../../../api/jetcluster/incomplete-map-schema.ts";
-import { type Copy, type Mark, newestFirst } from "../../../copies/catalog.ts";
+import { type Copy, newestFirst } from "../../../copies/catalog.ts";
 import { markAgainst } from "../../../copies/choose.ts";
 import { abandonedAfterMillis } from "../../../copies/prune.ts";
 import { type FoundGeneration, type GenerationName, generationDirectory } from "../../volume/generation-directories.ts";
 import { factsOf } from "../../volume/volume-catalog.ts";
 import { downloadText, listStored, type Storage, type StoredGeneration } from "../bucket-generations-and-owner.ts";
 import { describeObjection } from "../describe-copies.ts";
-
-/** The mark `incomplete` lists the half-restored maps. The other marks are empty. */
-export type MarkTexts = Partial<Record<Mark, string>>;
+import { listMarks, type MarkTexts, markKey, marksPrefix } from "./mark-objects.ts";
 
 export type BucketCopy = Copy & StoredGeneration & { readonly folder: Storage };
 
 export const stopsOf = ({ bucket, prefix }: Storage): Storage => ({ bucket, prefix: `${prefix}_stops/` });
-const marksPrefix = ({ prefix }: Storage) => `${prefix}_marks/`;
-
-export function markKey(storage: Storage, copy: GenerationName, mark: Mark): string {
-  return `${marksPrefix(storage)}${generationDirectory(copy)}.${mark}`;
-}
 
 export function locationOf({ bucket, prefix }: Storage, copy: GenerationName): string {
   return bucket.objectUrl(`${prefix}${generationDirectory(copy)}`);
@@ -40,14 +33,11 @@ export async function listBucketCopies(storage: Storage, signal: AbortSignal): P
     archive: await listStored(folders.archive, signal),
   };
   // An upload writes its marks before its manifest, so they are listed after it.
-  const keys: string[] = [];
-  for await (const { key } of storage.bucket.objects(marksPrefix(storage), signal)) keys.push(key);
+  const marksOf = await listMarks(storage, signal);
   const copies = (["backup", "archive"] as const).flatMap((kind) =>
     stored[kind].map((copy): BucketCopy => {
-      const start = `${marksPrefix(storage)}${generationDirectory(copy)}.`;
-      const marks = keys.filter((key) => key.startsWith(start)).map((key) => key.slice(start.length) as Mark);
       const facts = factsOf(copy.content, copy.createdAt.getTime());
-      return { ...copy, ...facts, place: "bucket", kind, marks, folder: folders[kind] };
+      return { ...copy, ...facts, place: "bucket", kind, marks: marksOf(copy), folder: folders[kind] };
     }),
   );
   return newestFirst(copies);
@@ -68,18 +58,6 @@ export function incompleteMark(maps: readonly IncompleteMap[] = []): MarkTexts {
 
 export function defaultMark({ content }: FoundGeneration): MarkTexts {
   return content.kind === "complete" && content.marks.includes("default") ? { default: "" } : {};
-}
-
-/** @throws StorageError */
-export async function writeMarks(storage: Storage, copy: GenerationName, texts: MarkTexts, signal: AbortSignal) {
-  for (const [mark, text = ""] of Object.entries(texts)) {
-    const key = markKey(storage, copy, mark as Mark);
-    // An earlier attempt may have written the mark, and a bucket may forbid writing it again.
-    let isWritten = false;
-    for await (const { bytes } of storage.bucket.objects(key, signal))
-      isWritten ||= bytes === Buffer.byteLength(text) + 1;
-    if (!isWritten) await storage.bucket.put(key, `${text}\n`, signal);
-  }
 }
 
 const maxMarkBytes = 1024 * 1024;

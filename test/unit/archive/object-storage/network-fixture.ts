@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import { createServer, request as httpRequest } from "node:http";
+import { createServer, request as httpRequest, type IncomingMessage, type ServerResponse } from "node:http";
 import { type AddressInfo, connect, type Server, type Socket } from "node:net";
 import { join } from "node:path";
 import type { Duplex } from "node:stream";
@@ -25,12 +25,7 @@ export async function startProxy(endpoint: string) {
   const seen = { bytes: 0, authorizations: new Set<string | undefined>() };
   const server = createServer((request, response) => {
     seen.authorizations.add(request.headers["proxy-authorization"]);
-    const { pathname, search } = new URL(request.url ?? "");
-    const options = { method: request.method, headers: request.headers, agent: false };
-    const upstream = httpRequest(`${endpoint}${pathname}${search}`, options, (answer) => {
-      answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
-    });
-    request.pipe(upstream).on("error", () => response.destroy());
+    forwardRequest(request, response, endpoint);
     request.on("data", (chunk: Buffer) => (seen.bytes += chunk.length));
   });
   server.on("connect", (request, socket) => {
@@ -40,6 +35,34 @@ export async function startProxy(endpoint: string) {
     socket.on("data", (chunk: Buffer) => (seen.bytes += chunk.length));
   });
   return { ...(await listen(server, "http")), seen };
+}
+
+/** Stands in front of an S3 server on loopback, and refuses to overwrite or delete its objects, or to write those that `refuses` selects. */
+export async function startWriteOnceFront(endpoint: string) {
+  const written = new Set<string>();
+  const rule = { refuses: (_path: string) => false };
+  const server = createServer((request, response) => {
+    const { pathname, searchParams } = new URL(request.url ?? "", endpoint);
+    const isMultipart = searchParams.has("uploadId");
+    const writes = request.method === (isMultipart ? "POST" : "PUT");
+    const deletes = request.method === "DELETE" && !isMultipart;
+    if (deletes || (writes && (written.has(pathname) || rule.refuses(pathname)))) {
+      request.resume().on("end", () => response.writeHead(403).end("<Error><Code>AccessDenied</Code></Error>"));
+      return;
+    }
+    if (writes) written.add(pathname);
+    forwardRequest(request, response, endpoint);
+  });
+  return { ...(await listen(server, "http")), rule };
+}
+
+function forwardRequest(request: IncomingMessage, response: ServerResponse, endpoint: string): void {
+  const { pathname, search } = new URL(request.url ?? "", endpoint);
+  const options = { method: request.method, headers: request.headers, agent: false };
+  const upstream = httpRequest(`${endpoint}${pathname}${search}`, options, (answer) => {
+    answer.pipe(response.writeHead(answer.statusCode ?? 502, answer.headers));
+  });
+  request.pipe(upstream).on("error", () => response.destroy());
 }
 
 export async function listen(server: Server, scheme: "http" | "https") {

@@ -127,13 +127,28 @@ test("default backups displace no requested one in the bucket", async () => {
 });
 
 describe("a restore", () => {
-  test("can be tried with every copy and undone, and deletes none", async () => {
+  test("can be tried with every copy and undone again and again, and only adds objects", async () => {
+    store.fault = ({ operation, key }) =>
+      operation === "delete" || (operation === "put" && store.objects.has(key))
+        ? { status: 403, code: "AccessDenied" }
+        : undefined;
     const copies = [await orders.backUp(), await orders.backUp(), await orders.stop()];
-    for (const copy of [...copies.toReversed(), ...copies]) {
-      await orders.restore(copy);
-      expect((await recover()).nonce).toBe(copy.nonce);
+    // The tenth change of a mark is listed before its second.
+    for (let round = 0; round < 6; round++)
+      for (const copy of [...copies.toReversed(), ...copies]) {
+        expect(await orders.restore(copy)).toMatchObject({ code: 0 });
+        expect((await recover()).nonce).toBe(copy.nonce);
+      }
+  });
+
+  test("is read from the stored form of its marks", async () => {
+    const [first, second] = [await orders.backUp(), await orders.backUp()];
+    const expected = { "": first, ".withdrawn-1": second, ".renewed-2": first };
+    for (const [suffix, { nonce }] of Object.entries(expected)) {
+      const key = `demo/orders/_marks/generation-2-${second.nonce}.abandoned${suffix}`;
+      store.objects.set(key, { bytes: Buffer.from("\n"), changedAt: new Date() });
+      expect((await recover()).nonce).toBe(nonce);
     }
-    expect(await storedIds()).toHaveLength(3);
   });
 
   test("of backups that were only on the volume displaces no scheduled one", async () => {
@@ -186,15 +201,6 @@ describe("a restore", () => {
     await orders.backUp("--keep=2");
     expect(store.keys().filter((key) => key.includes("_marks"))).toEqual([naming("generation-3-")]);
   });
-});
-
-test("stops and restores add nothing that releases up to 0.5.0 list, count or delete", async () => {
-  const [good] = [await orders.backUp(), await orders.backUp()];
-  const visible = () => [...store.objects].filter(([key]) => key.startsWith("demo/orders/generation-"));
-  const before = visible();
-  await orders.stop("--keep=1");
-  await orders.restore(good);
-  expect(visible()).toEqual(before);
 });
 
 describe("another JetCluster with the same prefix", () => {
