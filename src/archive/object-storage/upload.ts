@@ -23,7 +23,7 @@ import {
   writeOwner,
 } from "./bucket-generations-and-owner.ts";
 import { type MarkTexts, writeMarks } from "./latest/mark-objects.ts";
-import { type BucketCopy, defaultMark, listBucketCopies } from "./latest/stops-and-marks.ts";
+import { type BucketCopy, defaultMark, listBucketCopies, stopsOf } from "./latest/stops-and-marks.ts";
 import { StorageError } from "./storage-error.ts";
 import { uploadFile } from "./upload-file.ts";
 
@@ -56,7 +56,7 @@ export async function upload(
   const hasOwnerFile = await checkOwner(storage, owner, manifest.cluster, signal);
   if (!hasOwnerFile) await writeOwner(storage, owner, signal);
   // The second cleanup runs even if the first fails, because some stores cannot list multipart uploads.
-  const abortProblem = await tryCleanup(() => abortUnfinished(folder, generation, signal));
+  const abortProblem = await tryCleanup(() => abortUnfinished(storage, objectKey(folder, generation, ""), signal));
   const removalProblem = await tryCleanup(() =>
     removeAbandoned(storage, folder === storage ? "backup" : "archive", signal),
   );
@@ -90,16 +90,15 @@ export async function upload(
 
 /**
  * Aborts abandoned multipart uploads, which cost as much as objects but do not appear in object listings.
- * @param generation all of its uploads are aborted. Those of other generations are aborted only if they are older than
- * a day.
+ * @param own the uploads under this prefix are all aborted. Those of other copies are aborted only if they are older than a day.
  * @throws StorageError
  */
-async function abortUnfinished(storage: Storage, generation: FoundGeneration, signal: AbortSignal): Promise<void> {
-  const own = objectKey(storage, generation, "");
-  for await (const unfinished of storage.bucket.unfinishedUploads?.(`${storage.prefix}generation-`, signal) ?? []) {
-    const isOld = Date.now() - unfinished.startedAt.getTime() > abandonedAfterMillis;
-    if (isOld || unfinished.key.startsWith(own)) await storage.bucket.abort?.(unfinished, signal);
-  }
+async function abortUnfinished(storage: Storage, own: string, signal: AbortSignal): Promise<void> {
+  for (const { bucket, prefix } of [storage, stopsOf(storage)])
+    for await (const unfinished of bucket.unfinishedUploads?.(`${prefix}generation-`, signal) ?? []) {
+      const isOld = Date.now() - unfinished.startedAt.getTime() > abandonedAfterMillis;
+      if (isOld || unfinished.key.startsWith(own)) await bucket.abort?.(unfinished, signal);
+    }
 }
 
 /**

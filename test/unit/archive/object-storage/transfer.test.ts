@@ -181,6 +181,7 @@ describe("unfinished multipart uploads", () => {
     for (let index = 0; index < 7; index++) begin(`${own}/000${index}-0.entries`);
     begin(`${foreign}0`);
     begin(foreign, dayAgo());
+    begin("demo/orders/_stops/generation-1-00112233445566ff/0000-0.entries", dayAgo());
     begin("demo/orders-of-others/generation-1-00112233445566ff/0000-0.entries", dayAgo());
     await upload(await connectStorage(fake), owner, generation, signal);
     expect([...fake.uploads.keys()].sort()).toEqual([
