@@ -90,7 +90,7 @@ function openLive(context: PageContext, address: JobAddress): Section<LiveView> 
   return (job, presenter) => {
     const target = loadTarget(job);
     if ("state" in target) return target;
-    const part = latest();
+    const part = latest(target.owner);
     if (part.state === "ready") return { ...part, data: liveView(part.data, presenter) };
     if (part.state !== "disconnected") return part;
     return { ...part, message: presenter.mask(part.message), data: part.data && liveView(part.data, presenter) };

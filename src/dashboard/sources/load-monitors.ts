@@ -32,8 +32,8 @@ interface LoadSubscription {
 }
 
 export interface LoadMonitors {
-  /** Monitors a job until the signal aborts, and returns a function that gives the latest reading. */
-  subscribe(subscription: LoadSubscription, signal: AbortSignal): () => Part<LoadReading>;
+  /** Monitors a job until the signal aborts, and returns a function that gives the latest reading for an owner. */
+  subscribe(subscription: LoadSubscription, signal: AbortSignal): (owner: LoadTarget["owner"]) => Part<LoadReading>;
 }
 
 const intervalMillis = 5_000;
@@ -79,7 +79,7 @@ export function createLoadMonitors(
         monitor.part = { state: "loading" };
         forgetOldest();
       });
-      return () => monitor.part;
+      return (owner) => (owner === monitor.owner ? monitor.part : { state: "loading" });
     },
   };
 }
@@ -90,6 +90,13 @@ function createMonitor(): Monitor {
 }
 
 const lastReading = ({ part }: Monitor) => ("data" in part ? part.data : undefined);
+
+function forgetPreviousOwner(monitor: Monitor, { owner }: LoadTarget): void {
+  if (monitor.owner === owner) return;
+  monitor.owner = owner;
+  monitor.history = [];
+  monitor.part = { state: "loading" };
+}
 
 async function poll(
   monitor: Monitor,
@@ -104,6 +111,7 @@ async function poll(
     // Each failure moves on to the next member.
     const member = target?.members[failures % target.members.length];
     if (target && member) {
+      forgetPreviousOwner(monitor, target);
       const read = (session: ProtocolSession) => takeReading(monitor, session, { ...target, member }, clock);
       const part = await askMember(tunnel, member, read, commands);
       if (signal.aborted) return;
@@ -148,10 +156,9 @@ const jobEnded: Failure = {
 async function takeReading(
   monitor: Monitor,
   session: ProtocolSession,
-  { jobId, owner, member }: LoadTarget & { readonly member: Member },
+  { jobId, member }: LoadTarget & { readonly member: Member },
   clock: Clock,
 ): Promise<Part<LoadReading>> {
-  if (monitor.owner !== owner) Object.assign(monitor, { owner, history: [] });
   if (monitor.job?.id !== jobId) {
     const graph = await readJobGraph(session, jobId);
     if (!graph) return jobEnded;

@@ -6,7 +6,7 @@ import type { DashboardOptions } from "../../../../src/dashboard/start-dashboard
 import { cluster, condition } from "../../cli/cluster-fixture.ts";
 import { jetJob, jobId, ledgerConfigMap, since } from "../../cli/jetjob/job-fixture.ts";
 import { operatorDeployment, podUnreadySince } from "../../cli/operator-fixture.ts";
-import { fakeMember } from "../../engine/fake-member.ts";
+import { fakeMember, type Reply } from "../../engine/fake-member.ts";
 import { jobRecord } from "../../engine/jobs/job-record-fixture.ts";
 import { signIn, testDashboard } from "../dashboard-client.ts";
 import { fakeKubernetes } from "../fake-kubernetes.ts";
@@ -42,6 +42,14 @@ function putPod(name: string, labels: Record<string, string>, log = "", env: rea
 function putEvent(kind: string, name: string, message: string) {
   const metadata = { name: `${name}.${kind}`, namespace: "shop" };
   kubernetes.put("events", { metadata, involvedObject: { kind, name }, message, lastTimestamp: since });
+}
+
+/** A member's replies to the requests for a job's graph and its metrics. */
+function runningJobReplies(engine: string, version: string): Record<number, Reply> {
+  const recorded = readFileSync(join(import.meta.dirname, "../../../fixtures/engine", engine, "jobs.json"), "utf8");
+  const record = jobRecord(version, { vertices: [{ name: "map-stateful-keyed", parallelism: 2 }], edges: [] });
+  const metrics = Buffer.from(JSON.parse(recorded).protected.metrics, "base64");
+  return { 66048: { fields: [record] }, 16649472: { fields: [metrics] } };
 }
 
 const member = { "jet-operator.io/cluster": "orders" };
@@ -138,10 +146,7 @@ describe("a job's page", () => {
     ["4.5.4", "4.2.6"],
     ["5.7.0", "5.7.0"],
   ])("reads an unmanaged job of %s through a port-forward, until the page is closed", async (engine, version) => {
-    const recorded = readFileSync(join(import.meta.dirname, "../../../fixtures/engine", engine, "jobs.json"), "utf8");
-    const record = jobRecord(version, { vertices: [{ name: "map-stateful-keyed", parallelism: 2 }], edges: [] });
-    const metrics = Buffer.from(JSON.parse(recorded).protected.metrics, "base64");
-    await using fake = await fakeMember({ 66048: { fields: [record] }, 16649472: { fields: [metrics] } }, version);
+    await using fake = await fakeMember(runningJobReplies(engine, version), version);
     Object.assign(kubernetes, { rejected: {}, memberPort: fake.address.port });
     const page = await open(`/clusters/shop/orders/jobs/${unmanagedId}`);
     const vertices = [{ name: "map-stateful-keyed", parallelism: expect.toSatisfy((count) => count > 0) }];
@@ -206,6 +211,42 @@ describe("a job's page", () => {
     const page = await open("/jetjobs/shop/fraud");
     const failed = { state: "disconnected", message: expect.stringContaining("orders-0") };
     await page.until("live", (message) => expect(message?.part).toMatchObject(failed));
+  });
+});
+
+describe("a JetJob with the name of a deleted one", () => {
+  function replaceJetJob() {
+    const successor = jetJob("fraud", { jobId: "0a1b-2c3d-4e5f-0003" });
+    kubernetes.remove("jetjobs", jetJob("fraud"));
+    kubernetes.put("jetjobs", { ...successor, metadata: { ...successor.metadata, uid: "successor" } });
+  }
+
+  test("does not inherit its events", async () => {
+    const involvedObject = { kind: "JetJob", name: "fraud", uid: "uid-fraud" };
+    kubernetes.put("events", { metadata: { name: "old", namespace: "shop" }, involvedObject, lastTimestamp: since });
+    const page = await open("/jetjobs/shop/fraud");
+    await page.until("events", (message) => expect(message?.part).toMatchObject({ data: [{ id: "old" }] }));
+    replaceJetJob();
+    await page.until("events", (message) => expect(message?.part).toEqual({ state: "ready", data: [] }));
+  });
+
+  test.each([
+    ["ready", {}],
+    ["disconnected", { 66048: { raw: (socket) => socket.resetAndDestroy() } } satisfies Record<number, Reply>],
+  ])("does not inherit its charts if the next reading is %s", async (state, laterReplies) => {
+    const replies = runningJobReplies("5.7.0", "5.7.0");
+    await using fake = await fakeMember(replies);
+    Object.assign(kubernetes, { rejected: {}, memberPort: fake.address.port });
+    const page = await open("/jetjobs/shop/fraud");
+    await page.until("live", (message) => expect(message?.part).toMatchObject({ data: { history: [{}] } }));
+    const [oldSample = ""] = /"atMillis":\d+/.exec(JSON.stringify(page.latest("live"))) ?? [];
+    const seen = page.messages.length;
+    Object.assign(replies, laterReplies);
+    replaceJetJob();
+    const later = () => page.messages.slice(seen).filter((message) => message.type === "live");
+    await vi.waitFor(() => expect(later().at(-1)?.part.state).toBe(state), { timeout: 30_000 });
+    expect(JSON.stringify(later())).not.toContain(oldSample);
+    expect(later()[0]?.part, "until the next reading").not.toHaveProperty("data");
   });
 });
 
