@@ -1,11 +1,17 @@
-/** Drives the dashboard's pages in Chromium against a server that replays messages. */
+/** Drives the dashboard's pages in Chromium against a server that replays messages, and against the real server. */
 
 import type { Browser, Page } from "playwright-core";
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, test } from "vitest";
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import type { LiveView } from "../../../src/dashboard/job-api-types.ts";
 import { launchChromium, openPage, region, waitForText } from "../../browser/chromium.ts";
 import { saveScreenshots, waitForLayout } from "../../browser/screenshots.ts";
+import { cluster } from "../../unit/cli/cluster-fixture.ts";
+import { jetJob, since } from "../../unit/cli/jetjob/job-fixture.ts";
+import { operatorDeployment } from "../../unit/cli/operator-fixture.ts";
+import { testDashboard } from "../../unit/dashboard/dashboard-client.ts";
+import { fakeKubernetes } from "../../unit/dashboard/fake-kubernetes.ts";
 import {
+  ago,
   clusterMessages,
   clusterRow,
   condition,
@@ -21,6 +27,7 @@ import {
 } from "./cluster-fixtures.ts";
 import { type FixtureServer, type Message, startFixtureServer } from "./fixture-server.ts";
 import { jobMessages, logLines, overloadedGraph, stableJob } from "./job-fixtures.ts";
+import { joiningCluster, loadingCluster, stoppedCluster } from "./status-fixtures.ts";
 
 const clusterPath = healthyCluster.row.path;
 const jobPath = stableJob.row.path;
@@ -185,6 +192,14 @@ describe("a job's page", () => {
     expect(await region(page, "Snapshots").textContent()).not.toContain("guarantee");
   });
 
+  test("shows the lag of a Kafka source in records, and that of other stages as a time", async () => {
+    const vertices = overloadedGraph.vertices.with(0, { ...overloadedGraph.vertices[0]!, kafkaLagRecords: 900 });
+    await show(jobPath, jobMessages(stableJob, ready({ ...overloadedGraph, vertices })));
+    const lagOf = (name: RegExp) =>
+      region(page, "Stages").getByRole("row", { name }).getByRole("cell").last().textContent();
+    expect([await lagOf(/^payments/), await lagOf(/^score/)]).toEqual(["900 records", "34 s"]);
+  });
+
   test("clips no stage's name", async () => {
     await show(jobPath, overloadedJob);
     await page.getByRole("button", { name: "Slow stage score" }).waitFor();
@@ -218,6 +233,72 @@ describe("a job's page", () => {
     await waitForLayout(page);
     expect(Math.abs((await line.boundingBox())!.y - before)).toBeLessThan(2);
     expect(await page.locator(":focus").getAttribute("role")).toBe("log");
+  });
+});
+
+describe("with the real server, which reads statuses from an API server", () => {
+  let kubernetes: Awaited<ReturnType<typeof fakeKubernetes>>;
+  beforeEach(async () => {
+    kubernetes = await fakeKubernetes();
+    kubernetes.rejected["/portforward"] = 403;
+  });
+  afterEach(() => kubernetes.stop());
+
+  async function open(path: string): Promise<void> {
+    const dashboard = await testDashboard({ config: kubernetes.config });
+    onTestFinished(() => dashboard.close());
+    const link = dashboard.link();
+    await page.goto(link);
+    await waitForText(page.getByRole("banner"), "Live");
+    await page.goto(new URL(path, link).href);
+  }
+
+  test("a stopped cluster shows its jobs as saved, and counts what it lists", async () => {
+    kubernetes.put("jetclusters", stoppedCluster);
+    kubernetes.put("jetjobs", jetJob("fraud", { phase: "Suspended" }));
+    await open(clusterPath);
+    await waitForText(region(page, "Jobs").getByRole("row", { name: "ingest_trades" }), "Idle: SAVED");
+    expect(await namesIn("Jobs")).toEqual(["fraud", "ingest_trades"]);
+    await page.locator(".stat", { hasText: "Jobs running" }).getByText("0 of 2", { exact: true }).waitFor();
+    await page.getByRole("link", { name: "ingest_trades" }).click();
+    await waitForText(main(), "It comes back with the cluster's start.");
+  });
+
+  test("a normal start shows the progress of its current step, and nothing in red", async () => {
+    kubernetes.put("jetclusters", stoppedCluster);
+    await open(clusterPath);
+    const steps = [
+      [joiningCluster([]), "0 of 3 members"],
+      [joiningCluster([0]), "1 of 3 members"],
+      [joiningCluster([0, 1, 2]), "3 of 3 members"],
+      [loadingCluster, "1,000 of 4,000 entries, about 13 s left"],
+    ] as const;
+    for (const [starting, progress] of steps) {
+      kubernetes.put("jetclusters", starting);
+      await expect.poll(() => region(page, "Starting").locator(".progress").textContent(), polling).toBe(progress);
+      expect(await page.locator(".tone-problem, .step-stalled").allTextContents(), progress).toEqual([]);
+    }
+  });
+
+  test.each(["/", clusterPath])("no job on %s is green while the operator is down", async (path) => {
+    kubernetes.put("jetclusters", cluster("orders"));
+    kubernetes.put("jetjobs", jetJob("fraud"));
+    const status = { conditions: [{ type: "Available", lastTransitionTime: since }] };
+    kubernetes.put("deployments", { ...operatorDeployment, status });
+    await open(path);
+    const statuses = () => region(page, "Jobs").locator(".status").allTextContents();
+    await expect.poll(statuses, polling).toEqual(["Problem: NotSeenByOperator", "Warning: RUNNING"]);
+  });
+
+  test("a suspended job shows how far it is behind Kafka", async () => {
+    const lastSnapshot = { completedAt: ago(7_300), bytes: 100, durationMillis: 5 };
+    const flow = { state: "Flowing", lastKafkaLag: [{ source: "payments", records: 900 }] };
+    kubernetes.put("jetjobs", jetJob("fraud", { phase: "Suspended", lastSnapshot, flow }));
+    await open("/jetjobs/shop/fraud");
+    await waitForText(
+      region(page, "Snapshots"),
+      /Kafka lagAll input of the last 2 ?h.*, and about 900 records from before/,
+    );
   });
 });
 

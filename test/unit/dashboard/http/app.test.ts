@@ -133,6 +133,13 @@ describe("a signed-in browser", () => {
     expect(kubernetes.requests.filter((url) => !/\/(deployments|jetclusters|jetjobs)\?/.test(url))).toEqual([]);
   });
 
+  test.each(["/clusters/shop/orders/", "/jetjobs/shop/fraud/"])(
+    "gets the page at %s despite the trailing slash",
+    async (path) => {
+      expect(await browser.get(path)).toMatchObject({ status: 200, body: (await browser.get("/")).body });
+    },
+  );
+
   test("gets a content security policy that admits only the dashboard's own code", async () => {
     const { headers, body } = await browser.get("/clusters/shop/orders");
     expect(headers["content-security-policy"]).toMatch(/^default-src 'none';.*frame-ancestors 'none'$/);

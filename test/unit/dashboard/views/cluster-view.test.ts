@@ -1,11 +1,11 @@
-import { expect, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
 import type { JetCluster } from "../../../../src/api/jetcluster/jet-cluster.ts";
-import { clusterView } from "../../../../src/dashboard/views/cluster-view.ts";
+import { clusterView, type Pod } from "../../../../src/dashboard/views/cluster-view.ts";
 import { autoscaledCluster, cluster, clusterWithLostState, condition } from "../../cli/cluster-fixture.ts";
 import { presenter } from "./presenter-fixture.ts";
 
-const view = (shown: JetCluster) =>
-  clusterView({ cluster: shown, jetJobs: [], pods: [], zoneOfNode: () => undefined }, presenter);
+const view = (shown: JetCluster, archivePods: readonly Pod[] = []) =>
+  clusterView({ cluster: shown, jetJobs: [], pods: [], archivePods, zoneOfNode: () => undefined }, presenter);
 
 test("a split shows the larger side first, with pod names, and the margin of its quorum", () => {
   const views = [
@@ -31,6 +31,57 @@ test("the backups include the last restore", () => {
   const times = { stateAt: "2026-01-01T11:00:00Z", restoredAt: "2026-01-01T12:00:00Z" };
   const lastRestore = { from: "backup-7", ...times, automatic: true };
   expect(view(cluster("orders", { lastRestore })).backups.lastRestore).toEqual(lastRestore);
+});
+
+describe("the backups", () => {
+  const [copiedSince, verifiedAt] = ["2026-01-01T11:00:00Z", "2026-01-01T11:05:00Z"];
+  const archive = { generation: 7, digest: "d", verifiedAt, version: "5.7.0", entries: 10, bytes: 100, jobs: 2 };
+
+  test.each([
+    ["backup-7", copiedSince, { ...archive, copiedSince }],
+    ["archive-7", verifiedAt, archive],
+  ])("name %s as the copy on the volume, with the time of its state", (id, at, copy) => {
+    const { onVolume } = view(cluster("orders", { archive: copy })).backups;
+    expect(onVolume).toEqual({ id, at, entries: 10, bytes: 100, jobs: 2 });
+  });
+
+  test("name the copy in the bucket", () => {
+    const backupInBucket = { generation: 6, copiedSince, location: "s3://backups/orders/generation-6" };
+    const { inBucket } = view(cluster("orders", { backupInBucket })).backups;
+    expect(inBucket).toEqual({ at: copiedSince, location: backupInBucket.location });
+  });
+
+  test("say whether the cluster is protected, and why not", () => {
+    const conditions = [condition("Ready", "True", "Ready"), condition("BackedUp", "False", "Overdue", "it is late")];
+    const { protection } = view(cluster("orders", { conditions })).backups;
+    expect(protection).toMatchObject({ status: "False", message: "it is late" });
+  });
+
+  test.each([
+    ["orders-backup-1-abcde", "Running", copiedSince],
+    ["orders-manual-1-abcde", "Pending", copiedSince],
+    ["orders-backup-1-abcde", "Succeeded", undefined],
+    ["orders-archive-abcde", "Running", undefined],
+  ])("with the pod %s in phase %s have been running since %s", (name, phase, expected) => {
+    const metadata = { name, namespace: "shop", resourceVersion: "1", creationTimestamp: copiedSince };
+    const pod = { metadata, spec: { containers: [] }, status: { phase } };
+    expect(view(cluster("orders"), [pod]).backups.runningSince).toBe(expected);
+  });
+
+  test.each([
+    [{ backup: { schedule: "0 3 * * *" } }, "UTC", "2026-01-02T03:00:00.000Z"],
+    [{ backup: { schedule: "0 3 * * *", timeZone: "Asia/Tokyo" } }, "Asia/Tokyo", "2026-01-01T18:00:00.000Z"],
+    [{ backup: { schedule: "0 3 * * *" }, suspend: true }, "UTC", undefined],
+    [{ backup: { schedule: "@every 1h" } }, "UTC", undefined],
+  ])("of %j have the time zone %s and the next run %s", (spec, timeZone, nextAt) => {
+    vi.setSystemTime("2026-01-01T12:00:00Z");
+    onTestFinished(() => void vi.useRealTimers());
+    expect(view(cluster("orders", {}, spec)).backups.schedule).toEqual({
+      cron: spec.backup.schedule,
+      timeZone,
+      nextAt,
+    });
+  });
 });
 
 test("an autoscaled cluster shows the chosen size and what limits it", () => {

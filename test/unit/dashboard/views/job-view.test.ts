@@ -27,3 +27,9 @@ test("marks the conditions that have their bad value", () => {
   const marked = view(jetJob("fraud", { conditions })).conditions.filter(({ needsAttention }) => needsAttention);
   expect(marked.map(({ type }) => type)).toEqual(["Stalled", "MemorySafe"]);
 });
+
+test("has the job's warnings, without secrets", () => {
+  const warning = (message: string) => ({ reason: "ResultsMayChange", message });
+  const { warnings } = view(jetJob("fraud", { warnings: [warning("a restart repeats the items of token=hunter2")] }));
+  expect(warnings).toEqual([warning("a restart repeats the items of token=[redacted]")]);
+});

@@ -1,6 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { waitDeadlineMillis } from "../../../../../../src/api/common/condition-and-blocker-entries.ts";
 import { type JetClusterStatus, jetClusterStatus } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
+import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { enterStep } from "../../../../../../src/jetcluster/core/ledger/transitions.ts";
 import { restoreValue } from "../../../../../../src/jetcluster/core/model/archive/restore-request-annotation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
@@ -117,6 +119,29 @@ test("an aborted stop that is still desired is Stalled until an attempt succeeds
   };
   expect(stalledAt(true)).toMatchObject({ status: "True", reason: "SaveFailed" });
   expect(stalledAt(false)).toMatchObject({ status: "False" });
+});
+
+describe("status.savedJobs", () => {
+  const stopped = { at: savedArchive.at, lossless: true };
+  const withArchive = (more: Partial<Ledger>) => formedLedger(3, { archive: savedArchive, ...more });
+  const stoppedCase = (ledger: Ledger): Case => ({ size: 0, ledger, spec: { ...archiveMode, suspend: true } });
+  const releasing = enterStep(loadingCase().ledger as Ledger, "Releasing", savedArchive.at);
+
+  test.each<[string, Case]>([
+    ["is stopped", stoppedCase(withArchive({ stopped }))],
+    ["restores them", loadingCase()],
+  ])("lists the archive's jobs while the cluster %s", (_, scenario) => {
+    expect(statusAt(scenario).savedJobs).toEqual([{ id: "r", name: "payments" }]);
+  });
+
+  test.each<[string, Case]>([
+    ["runs", { size: 3, ledger: withArchive({}), spec: archiveMode }],
+    ["has restored its jobs", { ...loadingCase(), ledger: releasing }],
+    ["was stopped without saving", stoppedCase(withArchive({ stopped: { ...stopped, lossless: false } }))],
+  ])("is absent if the cluster %s", (_, scenario) => {
+    const { archive, savedJobs } = statusAt(scenario);
+    expect([archive?.jobs, savedJobs]).toEqual([1, undefined]);
+  });
 });
 
 function withUnresponsiveJob(scenario: Case): Case {
