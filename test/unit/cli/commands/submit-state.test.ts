@@ -83,6 +83,18 @@ test("--deletion-policy changes an existing JetJob, and accepts only a policy", 
   expect(storedSpec()).toMatchObject({ deletionPolicy: "Retain" });
 });
 
+test("--job-name sets the engine's name of a new JetJob, and accepts only a valid name", async () => {
+  expect(await submit("--job-name=a\tb")).toMatchObject({ code: 2, errors: naming("--job-name", "control character") });
+  await submit("--job-name=Daily totals");
+  expect(api.objects["jetjobs"]).toMatchObject([{ metadata: { name: "totals" }, spec: { jobName: "Daily totals" } }]);
+});
+
+test("--job-name is refused if an existing JetJob would run beside the job of that name", async () => {
+  api.objects["jetjobs"] = [jetJob("totals")];
+  expect(await submit("--job-name=count")).toMatchObject({ code: 1, errors: naming("count already runs", "--name") });
+  expect(storedSpec()).toEqual(jetJob("totals").spec);
+});
+
 test("says that a new JetJob continues with retained state", async () => {
   api.objects["configmaps"] = [ledgerConfigMap(jetJob("totals"), { retainedIn: "orders" })];
   expect((await submit()).errors).toContain("continues with the state");
