@@ -12,8 +12,7 @@ export function partialRestoreFacts(job: V1Job, pods: readonly V1Pod[]): Partial
   const { args = [] } = job.spec?.template.spec?.containers.find(({ name }) => name === archiveContainerName) ?? {};
   const flag = (prefix: string) => args.find((each) => each.startsWith(prefix))?.slice(prefix.length);
   const nameIn = (prefix: string) => flag(prefix)?.replaceAll("$$", "$") ?? "";
-  // The Jobs of earlier plugins lack the annotation.
-  const id = job.metadata?.annotations?.[annotation.restore] ?? `backup-${flag("--generation=")}-${flag("--nonce=")}`;
+  const id = job.metadata?.annotations?.[annotation.restore] ?? "";
   const container = pods[0]?.status?.containerStatuses?.find(({ name }) => name === archiveContainerName);
   const { exitCode } = container?.state?.terminated ?? {};
   const isMapIntact = (exitCode === unchangedExitCode || exitCode === 2) && facts.run !== repairRun;
