@@ -7,6 +7,7 @@ import type { ArchiveResults, BenchTask, Round } from "./archive-results.ts";
 import type { Archives, BenchArchive } from "./archive-saves.ts";
 import { type BenchCluster, startBenchCluster } from "./bench-cluster.ts";
 import { evictFromPageCache, readPlainFile, writePlainFile } from "./plain-file.ts";
+import { requireContent } from "./save-workload.ts";
 
 /** Restores the archives into a new cluster, which is cleared before each restore. */
 export async function measureRestores(
@@ -27,7 +28,7 @@ export async function measureRestores(
 async function restore(
   cluster: BenchCluster,
   { directory }: BenchTask,
-  { volume, saved }: BenchArchive,
+  { volume, saved, content }: BenchArchive,
 ): Promise<JobRun> {
   await cluster.clear();
   await cluster.rest();
@@ -37,7 +38,9 @@ async function restore(
   const { generation, nonce, digest } = saved;
   const about = { clusterName, size: members.length, members, mapStores: {} };
   const job = { kind: "restore", nonce, ...about, generation, digest } as const;
-  return runArchiveJob(job, { program: directory, volume });
+  const restored = await runArchiveJob(job, { program: directory, volume });
+  await requireContent(members, content);
+  return restored;
 }
 
 async function measureRounds(

@@ -8,12 +8,15 @@ import type { ArchiveResults, BenchTask, Round } from "./archive-results.ts";
 import { type BenchCluster, startBenchCluster } from "./bench-cluster.ts";
 import { entryBytes } from "./entries.ts";
 import { writePlainFile } from "./plain-file.ts";
+import { readContent } from "./save-workload.ts";
 
 /** An archive written by a save, which the restore benchmark reads. */
 export interface BenchArchive {
   readonly valueBytes: number;
   readonly volume: string;
   readonly saved: JobRun;
+  /** The checksum of the saved map. */
+  readonly content: number;
 }
 
 /** Grouped by value size. Each group is ordered from the smallest archive to the largest. */
@@ -33,11 +36,12 @@ export async function measureSaves(task: BenchTask, report: (results: ArchiveRes
       const end = Math.round((fraction * bytes) / entryBytes({ valueBytes }));
       await cluster.changeState("ACTIVE");
       await cluster.plainClient({ kind: "write", by: "raw", streams: streamCounts.restore, valueBytes, first, end });
+      const content = await readContent(cluster.hosts);
       await cluster.changeState("PASSIVE");
       first = end;
       const volume = join(task.directory, `volume-${valueBytes}-${end}`);
       mkdirSync(volume);
-      sameValueSize.push({ valueBytes, volume, saved: await save(cluster, task, volume) });
+      sameValueSize.push({ valueBytes, volume, content, saved: await save(cluster, task, volume) });
     }
     const { results, last } = await measureRounds(cluster, task, sameValueSize);
     report(results);
@@ -80,7 +84,7 @@ async function measureRounds(
     const saved = await save(cluster, task, volume);
     done.push({ jobMillis: saved.millis, jobCpuMillis: saved.cpuMillis, fileMillis, clientMillis, rawMillis });
     peaks.push(Math.max(saved.peakBytes, peaks.pop() ?? 0));
-    last = { valueBytes, volume, saved };
+    last = { ...last, saved };
   }
   return { results: { kind: "save", valueBytes, bytes, rounds: done, peaks }, last };
 }

@@ -9,6 +9,7 @@ import { clusterName } from "../../test/integration/engine/members.ts";
 import { runArchiveJob } from "./archive-job.ts";
 import { network, startBenchCluster } from "./bench-cluster.ts";
 import type { MigrationBenchmark } from "./migration.ts";
+import { readContent, requireContent } from "./save-workload.ts";
 
 const { directory, rounds, entries } = JSON.parse(process.argv[2] ?? "") as MigrationBenchmark;
 const valueBytes = 100;
@@ -26,6 +27,7 @@ await source.plainClient({
   first: 0,
   end: entries,
 });
+const content = await readContent(source.hosts);
 
 /** The times include the start of each process, and so the migration's search for the members. */
 async function measure(side: (typeof sides)[number]) {
@@ -38,9 +40,9 @@ async function measure(side: (typeof sides)[number]) {
     ? runArchiveJob({ ...task, kind: "fetch" }, paths)
     : runArchiveJob({ ...task, kind: "save" }, paths, {}));
   const copy = performance.now() - began;
-  const restored = await runArchiveJob({ ...task, kind: "restore", members: target.hosts, generation, digest }, paths);
+  await runArchiveJob({ ...task, kind: "restore", members: target.hosts, generation, digest }, paths);
   const total = performance.now() - began;
-  if (restored.entries < entries) throw new Error(`the ${side} has only ${restored.entries} entries`);
+  await requireContent(target.hosts, content);
   rmSync(paths.volume, { recursive: true });
   return { side, copy, total };
 }

@@ -12,6 +12,7 @@ import { runArchiveJob } from "./archive-job.ts";
 import { network, startBenchCluster } from "./bench-cluster.ts";
 import { entryBytes } from "./entries.ts";
 import type { RestoreMapTask } from "./restore-map.ts";
+import { readContent, requireContent } from "./save-workload.ts";
 
 const task = JSON.parse(process.argv[2] ?? "") as RestoreMapTask;
 const valueBytes = 1_000;
@@ -26,6 +27,7 @@ console.log(
 for (const megabytes of task.megabytes) {
   const end = Math.round((1e6 * megabytes) / entryBytes({ valueBytes }));
   await cluster.plainClient({ kind: "write", by: "raw", streams: streamCounts.restore, valueBytes, first: 0, end });
+  const content = await readContent(cluster.hosts);
   const paths = { program: task.directory, volume: mkdtempSync(join(task.directory, "volume-")) };
   const nonce = randomBytes(8).toString("hex");
   const save = { kind: "save", nonce, clusterName, size: 1, members: cluster.hosts, mapStores: {} } as const;
@@ -42,5 +44,6 @@ for (const megabytes of task.megabytes) {
     console.log(
       `| ${megabytes} | ${Math.round(peakBytes / 1e6)} | ${((performance.now() - startedAt) / 1_000).toFixed(1)} |`,
     );
+    await requireContent(cluster.hosts, content);
   }
 }

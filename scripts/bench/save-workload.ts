@@ -1,4 +1,4 @@
-/** Fills the map of `npm run bench -- save`, and checks what a restore has made of it. */
+/** Fills the map of the benchmarks, and checks what a restore has made of it. */
 
 import { crc32 } from "node:zlib";
 import { decodeExpiring } from "../../src/archive/format/expiring-entry-encoding.ts";
@@ -65,7 +65,10 @@ export function fill(hosts: readonly string[], { entries, valueBytes, expires }:
  * save, so it also asks the engine itself for the first 20 of each batch.
  * @throws if an entry has the wrong lifetime
  */
-export function readContent(hosts: readonly string[], { expires, filledAt }: Filled): Promise<number> {
+export function readContent(
+  hosts: readonly string[],
+  { expires, filledAt }: Pick<Filled, "expires" | "filledAt"> = { expires: false, filledAt: 0 },
+): Promise<number> {
   const requireLifetimes = ({ permanent, expiring, expired }: EntriesByExpiry) => {
     const isRight = (entry: RawEntry) => {
       const used = lifetimeOf(entry.key) - decodeExpiring(map, entry).expiry.ttlMillis;
@@ -93,4 +96,9 @@ export function readContent(hosts: readonly string[], { expires, filledAt }: Fil
     }
     return sum;
   });
+}
+
+/** @param saved the result of `readContent` for the saved map, whose entries do not expire */
+export async function requireContent(hosts: readonly string[], saved: number): Promise<void> {
+  if ((await readContent(hosts)) !== saved) throw new Error("the restored map differs from the saved one");
 }

@@ -1,11 +1,11 @@
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { up } from "../../../test/cluster/cluster.ts";
+import { down, up } from "../../../test/cluster/cluster.ts";
 import { keepPodLogs } from "../../../test/cluster/logs.ts";
 import { type EngineVersion, importEngineImage, newestEngine } from "../../../test/e2e/support/members/engines.ts";
 import type { TestedCluster } from "../../../test/e2e/support/members/jet-clusters.ts";
 import { operatorFor, printState } from "../../../test/e2e/support/operator/operator-for.ts";
-import { type Release, removeWithClusters } from "../../../test/e2e/support/operator/operator-release.ts";
+import type { Release } from "../../../test/e2e/support/operator/operator-release.ts";
 import { switchToCurrent, switchToRelease } from "../../../test/e2e/support/operator/released-chart.ts";
 import { createBaselineSide } from "./baseline/baseline-side.ts";
 import { EngineWatcher } from "./engine-watcher.ts";
@@ -43,10 +43,10 @@ interface Run {
  */
 export async function benchDowntime(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const settings = parseSettings(argv);
+  // An operator that the demo has left would manage the measured clusters too.
+  await down({ purge: true }, console.error);
   await up({}, console.error);
   await using _node = settings.operations.includes("node-lost") ? await addSpareNode() : undefined;
-  // A run that was killed may have left its cluster.
-  await removeWithClusters(namespace);
   if (firstEngine(settings) !== newestEngine) await importEngineImage(firstEngine(settings));
   const operator = await operatorFor(namespace, { name: releaseName, version: newestEngine });
   const measurements: Measurement[] = [];

@@ -10,12 +10,13 @@ import { poll } from "../job-upgrade/engine-control.ts";
 import { type Member, pollMillis } from "./engine-watcher.ts";
 import { moveMemberToSpareNode, powerOffSpareNode, powerOnSpareNode } from "./lost-node.ts";
 import { type Pod, usualSize } from "./measured-cluster.ts";
-import { readPauses } from "./output-gap.ts";
+import { readPauses, withClient } from "./output-gap.ts";
 import { readLogLines } from "./pod-logs.ts";
 import type { Measurement } from "./report.ts";
 import type { Operation } from "./settings.ts";
 import type { Side, SideContext } from "./side.ts";
 import { divideOperation } from "./steps.ts";
+import { verifyContent } from "./workloads.ts";
 import { withWritingClient } from "./writing-client.ts";
 
 export interface Chain extends SideContext {
@@ -71,6 +72,8 @@ export async function measureOperation(
   await engine.waitForSnapshots(jobIds.slice(0, 1), Date.now());
   await engine.waitForState(jobIds[0] ?? "");
   const { gap, pausedMillis } = await readPauses(chain, { from: requestedAt, to: Date.now() });
+  if (stopsCluster.includes(operation))
+    await withClient(chain, (reader) => verifyContent(reader, chain.cluster.workload, signal));
   const timesLogged = (text: string) =>
     readLogLines(requestedAt).filter(({ message }) => message.includes(text)).length;
   // A killed member is restarted by Kubernetes and the engine, so neither side makes a call that would begin a step.
