@@ -207,6 +207,23 @@ test("a cluster whose prefix belongs to another namespace keeps its PVC, and fil
   expect([await reader.differing("offline", content), await reader.differing("moved", content)]).toEqual([0, 0]);
 }, 900_000);
 
+test("a stop clears the failure of a backup whose key has since been corrected", async () => {
+  const useSecret = (name: string) => {
+    const patch = JSON.stringify({ spec: { backup: { to: { s3: bucket.s3(name) } } } });
+    return cluster.kubectl("patch", "jetcluster/orders", "--type=merge", `--patch=${patch}`);
+  };
+  await (await connect()).fill("rekeyed", content);
+  await useSecret("wrong");
+  await cluster.ready(1);
+  await backUp(cluster);
+  await cluster.waitFor("the failure", (now) => condition(now, "BackedUp")?.reason === "LastBackupFailed");
+  await useSecret("store");
+  await plugin("stop", "orders", "--wait");
+  await cluster.kubectl("wait", "jetcluster/orders", "--for=condition=BackedUp", "--timeout=3m");
+  await removeWithVolumes(cluster);
+  expect(await (await applyManifest()).differing("rekeyed", content)).toBe(0);
+}, 900_000);
+
 test("a bucket that is added after a stop has every entry once BackedUp is True", async () => {
   await removeWithVolumes(cluster);
   const s3 = { ...bucket.s3(), prefix: "added-later" };
