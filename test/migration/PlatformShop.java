@@ -9,6 +9,7 @@ import com.hazelcast.jet.pipeline.Sinks;
 import com.hazelcast.jet.pipeline.Sources;
 
 import java.lang.reflect.Method;
+import java.util.Arrays;
 
 /** The commands of Shop that need Hazelcast 5. */
 final class PlatformShop {
@@ -19,6 +20,7 @@ final class PlatformShop {
 
     static Object execute(HazelcastInstance hz, String[] words) throws Exception {
         JobConfig config = new JobConfig().setName("totals").setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE).setSnapshotIntervalMillis(3_000);
+        String name = words.length > 1 ? String.join(" ", Arrays.copyOfRange(words, 1, words.length)) : "totals";
         switch (words[0]) {
             case "fill-compact" -> hz.getMap("customers").set("ann", new Customer("Ann", 41));
             case "check-compact" -> Shop.require("customers", new Customer("Ann", 41).equals(hz.getMap("customers").get("ann")));
@@ -31,22 +33,23 @@ final class PlatformShop {
                 // The example's main method needs hz-cli.
                 Method build = Class.forName("totals.TotalsJob").getDeclaredMethod("pipeline", String.class, String.class, String.class);
                 build.setAccessible(true);
-                await(hz.getJet().newJob((Pipeline) build.invoke(null, "payments", "totals", "old"), config.addJar(words[1])), JobStatus.RUNNING);
+                config.addJar(words[1]).setName(String.join(" ", Arrays.copyOfRange(words, 4, words.length)));
+                await(hz.getJet().newJob((Pipeline) build.invoke(null, words[2], words[3], "old"), config), JobStatus.RUNNING);
             }
             case "cancel-stateless" -> {
                 hz.getJet().getJob("stateless").cancel();
                 await(hz.getJet().getJob("stateless"), JobStatus.FAILED);
             }
             case "suspend" -> {
-                hz.getJet().getJob("totals").suspend();
-                await(hz.getJet().getJob("totals"), JobStatus.SUSPENDED);
+                hz.getJet().getJob(name).suspend();
+                await(hz.getJet().getJob(name), JobStatus.SUSPENDED);
             }
             case "resume" -> {
-                hz.getJet().getJob("totals").resume();
-                await(hz.getJet().getJob("totals"), JobStatus.RUNNING);
+                hz.getJet().getJob(name).resume();
+                await(hz.getJet().getJob(name), JobStatus.RUNNING);
             }
             case "job" -> {
-                return hz.getJet().getJob("totals").getStatus();
+                return hz.getJet().getJob(name).getStatus();
             }
             default -> throw new IllegalArgumentException("no command " + words[0]);
         }

@@ -31,8 +31,14 @@ const [copy, start, confirmVersion, discard, resume] = ["Rehearse", "Switch over
 );
 const cluster = testedCluster(namespace, "orders");
 
+/** Kubernetes accepts neither job's name. */
+const jobs = [
+  { jobName: "ingest_trades", jetJob: "ingest-trades", input: "trades", output: "totals" },
+  { jobName: "Fraud Scores", jetJob: "fraud-scores", input: "payments", output: "scores" },
+];
+
 let operator: Release;
-let traffic: Traffic;
+let traffics: Traffic[];
 let shop: Shop;
 let traces: string;
 
@@ -63,7 +69,10 @@ async function follow(block: typeof copy): Promise<string> {
 const connectTo = async (service: string) =>
   `connect ${await cluster.kubectl("get", "service", service, "-o=jsonpath={.spec.clusterIP}")}`;
 
-async function expectExactTotals(label: string): Promise<void> {
+const forEachJob = (command: string) => jobs.map(({ jobName }) => `${command} ${jobName}`);
+const expectExactTotals = (label: string) => Promise.all(traffics.map((traffic) => expectTotalsOf(traffic, label)));
+
+async function expectTotalsOf(traffic: Traffic, label: string): Promise<void> {
   const round = (await traffic.sendUntil(Number.MAX_SAFE_INTEGER)) + 10;
   const probe = async () => {
     const totals = await traffic.totals();
@@ -92,16 +101,17 @@ afterAll(async () => {
   await operator?.end();
 });
 
-test("a plain cluster has data and runs the Kafka example", async () => {
+test("a plain cluster has data and runs the Kafka example twice", async () => {
   await Promise.all([startKafka(namespace), startPlainStatefulSet(namespace)]);
-  traffic = await startTraffic(namespace, { input: "payments", output: "totals", partitions: 3 });
-  const submit = `submit-kafka ${await kafkaExampleJar(console.log)}`;
-  traces = await shop.run(await connectTo("hazelcast"), `fill ${entries}`, "fill-compact", submit, "traces");
+  traffics = await Promise.all(jobs.map((job) => startTraffic(namespace, { ...job, partitions: 3 })));
+  const jar = await kafkaExampleJar(console.log);
+  const submit = jobs.map(({ input, output, jobName }) => `submit-kafka ${jar} ${input} ${output} ${jobName}`);
+  traces = await shop.run(await connectTo("hazelcast"), `fill ${entries}`, "fill-compact", ...submit, "traces");
   await expectExactTotals("old");
 });
 
-test("a rehearsal reports the client and the running job, and disturbs neither", async () => {
-  expect(await follow(copy)).toContain("running jobs: 1; clients: 1");
+test("a rehearsal reports the client and the running jobs, and disturbs none", async () => {
+  expect(await follow(copy)).toContain("running jobs: 2; clients: 1");
   expect(await cluster.pods()).toEqual([]);
   await follow(start);
   await follow(confirmVersion);
@@ -111,7 +121,7 @@ test("a rehearsal reports the client and the running job, and disturbs neither",
 });
 
 test("the final copy has every entry", async () => {
-  await shop.run("suspend", "disconnect");
+  await shop.run(...forEachJob("suspend"), "disconnect");
   await follow(copy);
   const { migration } = (await cluster.read()).status ?? {};
   expect(migration).toMatchObject({
@@ -123,31 +133,31 @@ test("the final copy has every entry", async () => {
   });
   await follow(start);
   await follow(confirmVersion);
-  expect((await cluster.ready(3)).status).toMatchObject({ migration, jobsToSubmit: [{ snapshot: "totals" }] });
+  const { status } = await cluster.ready(3);
+  expect(status?.migration).toEqual(migration);
+  expect(status?.jobsToSubmit?.map(({ snapshot }) => snapshot).sort()).toEqual(["Fraud Scores", "ingest_trades"]);
   await shop.run(await connectTo("orders"), `check ${entries}`, "check-compact", "disconnect");
 });
 
-test("a JetJob continues with exact results, but only when the user allows it", async () => {
-  const job = testedJob(cluster, "payment-totals", () => operator);
-  await job.apply({
-    ...exampleJob,
-    cluster: cluster.name,
-    jobName: "totals",
-    adopt: true,
-    jar: { ...exampleJob.jar, image: jarImage },
-  });
-  await job.waitFor("the hold", ({ status }) => status?.blockedBy?.[0]?.check === "HeldByCluster");
+test("JetJobs continue both jobs with exact results, but only when the user allows it", async () => {
+  const handle = (name: string) => testedJob(cluster, name, () => operator);
+  for (const { jetJob, jobName, input, output } of jobs) {
+    const jar = { ...exampleJob.jar, image: jarImage, arguments: [input, output, "v1"] };
+    await handle(jetJob).apply({ ...exampleJob, cluster: cluster.name, jobName, adopt: true, jar });
+    await handle(jetJob).waitFor("the hold", ({ status }) => status?.blockedBy?.[0]?.check === "HeldByCluster");
+  }
   await follow(resume);
-  await job.ready();
+  for (const { jetJob } of jobs) await handle(jetJob).ready();
   await expectExactTotals("v1");
 });
 
-test("the source is unchanged, so its clients and its job can go back", async () => {
+test("the source is unchanged, so its clients and its jobs can go back", async () => {
   await cluster.remove();
   expect(await shop.run(await connectTo("hazelcast"), "traces")).toBe(traces);
-  expect(await shop.run(`check ${entries}`, "check-compact", "job")).toBe("SUSPENDED");
+  expect(await shop.run(`check ${entries}`, "check-compact", "job ingest_trades")).toBe("SUSPENDED");
+  const traffic = traffics[0]!;
   const { length } = await traffic.totals();
-  await shop.run("resume");
+  await shop.run("resume ingest_trades");
   const probe = async () => (await traffic.totals()).slice(length).find(({ label }) => label === "old");
   const { count, total } = await until("a result of the old job", probe, {
     timeoutMillis: 200_000,
