@@ -154,6 +154,7 @@ export const fullOnlyFiles = [
     "failures/zones",
     "install/upgrade-during-job-rollout",
     "install/upgrade-frees-stop",
+    "install/upgrade-with-open-decisions",
     "install/upgrade-from-first-release",
     "install/upgrade-from-previous-release",
     "jobs/kafka",
