@@ -14,6 +14,7 @@ const reportSchema = z.object({
   readSinceSnapshot: section,
   retention: section,
   oldInput: section,
+  topicIds: section,
 });
 
 export function fetchKafkaReport(session: ProtocolSession, id: JobId): Promise<KafkaReport | undefined> {

@@ -23,6 +23,13 @@ export interface KafkaReport {
   readonly retention?: Section | undefined;
   /** The partitions in which an unread record was past half of its retention. */
   readonly oldInput?: Section | undefined;
+  /** Each line has a topic, and an ID that changes when the topic is recreated. */
+  readonly topicIds?: Section | undefined;
+}
+
+/** Returns the rest of the line that begins with this word. */
+export function findReported(section: Section | undefined, subject: string): string | undefined {
+  return section?.lines.find((line) => line.startsWith(`${subject} `))?.slice(subject.length + 1);
 }
 
 /** Lists the newest lines, so that the text changes with each further one. */

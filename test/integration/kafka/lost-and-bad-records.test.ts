@@ -4,7 +4,7 @@ import { afterAll, afterEach, describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createJobLoadClient } from "../../../src/engine/metrics/job-load-client.ts";
 import { type JobFlow, nextJobFlow } from "../../../src/hazelcast/job-flow.ts";
-import { findRecordName } from "../../../src/hazelcast/kafka/kafka-records.ts";
+import { findRecordName, findReported } from "../../../src/hazelcast/kafka/kafka-records.ts";
 import { deployer, engineJobs, knownValue, signal } from "../launcher/deployments.ts";
 import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
 
@@ -122,6 +122,31 @@ describe("a job with default settings", { timeout: 300_000 }, () => {
     await expect.poll(range, polling).toMatch(/^offsets [0-5] to [56] in partition 0 of topic bad$/);
     await job.resume({ skip: [...skip, { topic: "bad", partition: 0, offset: 5 }] });
     await job.reaches(15);
+  });
+
+  test("skips no record of a later topic with the same name", async () => {
+    const job = await SummingJob.start("reused");
+    const topicId = async () => findReported((await job.report())?.topicIds, "reused");
+    await job.write(1, "projection", 2);
+    await job.failure();
+    await expect.poll(topicId, polling).toBeDefined();
+    const range = { topic: "reused", partition: 0, offset: 1 };
+    const bound = { ...range, topicId: await topicId() };
+    await job.resume({ skip: [bound] });
+    await job.reaches(3);
+
+    // An entry that the operator has not bound yet belongs to the topic of the snapshot.
+    await job.suspend();
+    await rig.command("kafka recreate reused");
+    await job.write(10, 20);
+    await job.resume({ skip: [range] });
+    await job.reaches(33);
+    await expect.poll(topicId, polling).not.toBe(bound.topicId);
+
+    await job.suspend();
+    await job.write(100);
+    await job.resume({ skip: [{ ...bound, offset: 2 }] });
+    await job.reaches(133);
   });
 
   test("moves once to an offset or a time, within the partition, and keeps its state", async () => {

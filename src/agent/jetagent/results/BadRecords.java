@@ -6,6 +6,7 @@ import com.hazelcast.function.FunctionEx;
 import com.hazelcast.function.ToLongFunctionEx;
 import com.hazelcast.jet.JetException;
 import com.hazelcast.jet.core.Processor;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
@@ -19,6 +20,9 @@ final class BadRecords {
     private static final long FUTURE_MILLIS = TimeUnit.MINUTES.toMillis(10);
 
     private final KafkaSource source;
+    /** Null if the client lacks a field. */
+    private final KafkaTopicIds topicIds;
+
     private final KafkaRequests requests;
     private final Processor.Context context;
     /** The engine asks for a record's timestamp just after its projection. */
@@ -26,9 +30,10 @@ final class BadRecords {
     /** Only a later timestamp needs a look at the clock. */
     private long plausibleUntil;
 
-    BadRecords(KafkaSource source, KafkaRequests requests, Processor.Context context)
+    BadRecords(KafkaSource source, KafkaTopicIds topicIds, KafkaRequests requests, Processor.Context context)
             throws ReflectiveOperationException {
         this.source = source;
+        this.topicIds = topicIds;
         this.requests = requests;
         this.context = context;
         PrivateField<FunctionEx<Object, Object>> projection = new PrivateField<>(source.processor, "projectionFn");
@@ -103,13 +108,17 @@ final class BadRecords {
     }
 
     private boolean isSkipped(String topic, int partition, long offset) {
-        boolean isListed = requests.skips(topic, partition, offset);
-        if (isListed) {
-            context.logger()
-                    .warning("Skipping offset " + offset + " in partition " + partition + " of topic " + topic
-                            + ", as spec.kafka.skip requests.");
+        List<Long> listedFor = requests.topicsThatSkip(topic, partition, offset);
+        if (listedFor.isEmpty()) {
+            return false;
         }
-        return isListed;
+        String place = "offset " + offset + " in partition " + partition + " of topic " + topic;
+        if (topicIds != null && listedFor.stream().allMatch(id -> topicIds.isOtherThan(topic, id))) {
+            context.logger().info("Reading " + place + ", because spec.kafka.skip lists it for an earlier topic.");
+            return false;
+        }
+        context.logger().warning("Skipping " + place + ", as spec.kafka.skip requests.");
+        return true;
     }
 
     /** The name is a suppressed exception, because the engine decides by the error's class whether to restart the job. */

@@ -28,10 +28,11 @@ final class KafkaGaps {
     private final boolean resetsToOldest;
     private final Map<Object, Gap> open = new HashMap<>();
 
-    KafkaGaps(KafkaSource source, Processor.Context context) throws ReflectiveOperationException {
+    KafkaGaps(KafkaSource source, KafkaTopicIds topicIds, Processor.Context context)
+            throws ReflectiveOperationException {
         this.source = source;
         this.context = context;
-        topicIds = new KafkaTopicIds(source);
+        this.topicIds = topicIds;
         subscriptions = field(source.consumerState(), "subscriptions");
         needingReset = subscriptions.getClass().getMethod("partitionsNeedingReset", long.class);
         isResetUnset = KafkaSettings.leavesUnset("auto.offset.reset", source, context);

@@ -7,6 +7,8 @@ import com.hazelcast.jet.Util;
 import com.hazelcast.jet.core.Processor;
 import com.hazelcast.jet.impl.JobExecutionRecord;
 import com.hazelcast.jet.impl.JobRepository;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -76,7 +78,9 @@ final class KafkaRequests {
         return !skipped.isEmpty();
     }
 
-    boolean skips(String topic, int partition, long offset) {
+    /** Returns the IDs of the topics for which the record is listed. The operator adds an ID once the job has reported it. */
+    List<Long> topicsThatSkip(String topic, int partition, long offset) {
+        List<Long> ids = Collections.emptyList();
         for (JsonValue each : skipped) {
             JsonObject range = each.asObject();
             long first = range.getLong("offset", -1);
@@ -84,9 +88,10 @@ final class KafkaRequests {
                     && offset <= range.getLong("lastOffset", first)
                     && partition == range.getInt("partition", -1)
                     && topic.equals(range.getString("topic", ""))) {
-                return true;
+                ids = new ArrayList<>(ids);
+                ids.add(Long.valueOf(range.getString("topicId", String.valueOf(KafkaTopicIds.UNKNOWN))));
             }
         }
-        return false;
+        return ids;
     }
 }

@@ -28,6 +28,9 @@ final class KafkaTopicIds {
     private final Method topicId;
 
     private final Map<Object, Long> byPartition = new HashMap<>();
+    /** By name. It is the topic of the restored snapshot, or else the first one that this execution has seen. */
+    private final Map<String, Long> firstIds = new HashMap<>();
+
     private Object checkedMetadata;
     private int checkedPartitions;
 
@@ -54,11 +57,24 @@ final class KafkaTopicIds {
 
     void restore(Object partition, long id) {
         byPartition.put(partition, id);
+        if (id != UNKNOWN) {
+            firstIds.putIfAbsent(source.topicOf(partition), id);
+        }
+    }
+
+    /**
+     * Whether the topic that has this name now is known to be another one.
+     *
+     * @param id {@link #UNKNOWN} stands for the topic with which this execution began
+     */
+    boolean isOtherThan(String name, long id) {
+        long current = current(name);
+        return current != UNKNOWN && current != (id == UNKNOWN ? firstIds.get(name) : id);
     }
 
     /** From now on, the partition's position refers to the topic that exists now. */
     void adopt(Object partition) {
-        byPartition.put(partition, current(partition));
+        byPartition.put(partition, current(source.topicOf(partition)));
     }
 
     /** Looks only when the client has new metadata or the source has new partitions. */
@@ -73,7 +89,7 @@ final class KafkaTopicIds {
         checkedMetadata = latest;
         checkedPartitions = source.partitions().size();
         for (Object partition : source.partitions()) {
-            long current = current(partition);
+            long current = current(source.topicOf(partition));
             if (isReplaced(of(partition), current)) {
                 recreated.add(partition);
             } else if (current != UNKNOWN) {
@@ -84,23 +100,25 @@ final class KafkaTopicIds {
     }
 
     boolean isRecreated(Object partition) {
-        return isReplaced(of(partition), current(partition));
+        return isReplaced(of(partition), current(source.topicOf(partition)));
     }
 
     private static boolean isReplaced(long known, long current) {
         return known != UNKNOWN && current != UNKNOWN && known != current && known >> 32 == current >> 32;
     }
 
-    private long current(Object partition) {
+    long current(String name) {
         if (topicId == null) {
             return UNKNOWN;
         }
         Object latest = call(fetch, metadata);
         Object cluster = call(clusterId, call(clusterResource, latest));
-        String topic = call(topicId, latest, source.topicOf(partition)).toString();
+        String topic = call(topicId, latest, name).toString();
         if (cluster == null || topic.equals(NO_TOPIC_ID)) {
             return UNKNOWN;
         }
-        return ((long) cluster.hashCode() << 32) | Integer.toUnsignedLong(topic.hashCode());
+        long id = ((long) cluster.hashCode() << 32) | Integer.toUnsignedLong(topic.hashCode());
+        firstIds.putIfAbsent(name, id);
+        return id;
     }
 }

@@ -35,6 +35,9 @@ final class StreamKafkaP extends ProcessorPatch {
     /** Null without the duty. */
     private BadRecords badRecords;
 
+    /** Null without the duty. */
+    private KafkaProgress progress;
+
     private KafkaRequests requests;
     private RestartableException unreadRequests;
     private Context context;
@@ -67,10 +70,11 @@ final class StreamKafkaP extends ProcessorPatch {
             throw unreadRequests;
         }
         this.context = context;
+        KafkaTopicIds topicIds = findTopicIds(context);
         if (context.snapshottingEnabled() && Duty.KAFKA_POSITIONS.isEnabled()) {
             KafkaSeek seek = requests.seek == null ? null : new KafkaSeek(requests.seek, source, context);
             // If this job fails before its first snapshot, the next revision finds its start in the group.
-            positions = new KafkaPositions(source, context, findGaps(context), seek, commits::commit);
+            positions = new KafkaPositions(source, context, findGaps(topicIds, context), seek, commits::commit);
         }
         try {
             if (context.snapshottingEnabled() && Duty.KAFKA_COMMITS.isEnabled()) {
@@ -81,16 +85,26 @@ final class StreamKafkaP extends ProcessorPatch {
         }
         try {
             if (Duty.KAFKA_SEEK.isEnabled()) {
-                badRecords = new BadRecords(source, requests, context);
+                badRecords = new BadRecords(source, topicIds, requests, context);
+                progress = topicIds == null ? null : new KafkaProgress(source, topicIds, context);
             }
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             context.logger().warning("This source can neither name nor skip a bad record.", unsupported);
         }
     }
 
-    private KafkaGaps findGaps(Context context) {
+    private KafkaTopicIds findTopicIds(Context context) {
         try {
-            return Duty.KAFKA_GAPS.isEnabled() ? new KafkaGaps(source, context) : null;
+            return new KafkaTopicIds(source);
+        } catch (ReflectiveOperationException | RuntimeException unsupported) {
+            context.logger().warning("This source notices neither deleted records nor a recreated topic.", unsupported);
+            return null;
+        }
+    }
+
+    private KafkaGaps findGaps(KafkaTopicIds topicIds, Context context) {
+        try {
+            return Duty.KAFKA_GAPS.isEnabled() && topicIds != null ? new KafkaGaps(source, topicIds, context) : null;
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             context.logger().warning("This source does not notice if Kafka deletes unread records.", unsupported);
             return null;
@@ -107,6 +121,9 @@ final class StreamKafkaP extends ProcessorPatch {
         }
         if (positions != null) {
             positions.update(Duration.ZERO);
+        }
+        if (progress != null) {
+            progress.reportIfDue();
         }
         try {
             return !isWaiting && super.complete();
@@ -161,6 +178,9 @@ final class StreamKafkaP extends ProcessorPatch {
     @SuppressWarnings("FutureReturnValueIgnored")
     public void close() throws Exception {
         try {
+            if (progress != null) {
+                progress.report();
+            }
             List<String> ranges = positions == null ? Collections.emptyList() : positions.describeReadSinceSnapshot();
             if (badRecords != null && !ranges.isEmpty()) {
                 String execution = Util.idToString(context.executionId());

@@ -207,7 +207,8 @@ export const ledgerSchema = z.object({
   /** What the agent reads from the stamp. `moving` is the seek that a start from that snapshot applies, which is -1 for none. */
   kafka: z
     .object({
-      skip: z.array(skippedRange).optional(),
+      /** An entry applies only to the topic with its `topicId`, and not to a later one of the same name. */
+      skip: z.array(skippedRange.extend({ topicId: z.string().optional() })).optional(),
       moving: seek
         .omit({ token: true, time: true })
         .extend({

@@ -4,7 +4,7 @@
  */
 
 import type { Seek } from "../../../api/jetjob/kafka.ts";
-import { summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
+import { findReported, summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import { sameJson } from "../../../lib/same-json.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
@@ -22,10 +22,25 @@ type Requested = Pick<JobContext, "jetJob" | "ledger">;
 const rememberedSeeks = 50;
 
 export function recordSkippedRecords({ jetJob, ledger }: Requested): JobStep | undefined {
-  const skip = jetJob.spec.kafka?.skip ?? [];
-  if (sameJson(skip, ledger.kafka?.skip ?? [])) return undefined;
+  const recorded = ledger.kafka?.skip ?? [];
+  const skip = (jetJob.spec.kafka?.skip ?? []).map(
+    (range) => recorded.find(({ topicId: _, ...each }) => sameJson(each, range)) ?? range,
+  );
+  if (sameJson(skip, recorded)) return undefined;
   const change = { kafka: { ...ledger.kafka, skip }, ...withoutBackOff(ledger) };
   return record({ ledger }, change, "recording the Kafka records to skip");
+}
+
+/** Binds each new entry to the topic that the job has last seen. Must precede every step that starts or replaces the job. */
+export function recordTopicsOfSkippedRecords(context: JobContext): JobStep | undefined {
+  const { kafka } = context.ledger;
+  const reported = context.owned?.details?.kafka?.topicIds;
+  const skip = kafka?.skip?.map((range) => {
+    const topicId = range.topicId ?? findReported(reported, range.topic);
+    return topicId === undefined ? range : { ...range, topicId };
+  });
+  if (!skip || sameJson(skip, kafka?.skip)) return undefined;
+  return record(context, { kafka: { ...kafka, skip } }, "recording the topics of the Kafka records to skip");
 }
 
 /** Returns the seek in the spec, unless it has begun. */

@@ -12,7 +12,7 @@ import { clearRejection, deleteUnusedCopy, deleteUnusedHelper } from "./clean-up
 import { planDeletion } from "./deletion.ts";
 import { findLoss, handleMissingJob, hasNewStartFrom, planAfterFailedStart } from "./handle-missing-job.ts";
 import { identifyOtherJob, otherJobName, recordSubmittedJob } from "./identify-job.ts";
-import { beginSeek, recordSeekResult, recordSkippedRecords } from "./kafka-requests.ts";
+import { beginSeek, recordSeekResult, recordSkippedRecords, recordTopicsOfSkippedRecords } from "./kafka-requests.ts";
 import { handleSnapshotRequest } from "./named-snapshots.ts";
 import { recognizeStampedJob } from "./recognize-job.ts";
 import { recordRestore } from "./record-restore.ts";
@@ -83,6 +83,7 @@ function planWithCluster(context: JobContext): JobStep {
     identifyOtherJob(context) ??
     recordRestore(context) ??
     recordSeekResult(context) ??
+    recordTopicsOfSkippedRecords(context) ??
     handleSnapshotRequest(context) ??
     handleMissingJob(context) ??
     recordAppliedStartFrom(context) ??

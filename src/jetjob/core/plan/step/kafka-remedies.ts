@@ -1,10 +1,10 @@
-import { findRecordName, summarizeLines } from "../../../../hazelcast/kafka/kafka-records.ts";
+import { findRecordName, findReported, summarizeLines } from "../../../../hazelcast/kafka/kafka-records.ts";
 import type { JobContext } from "../../model/job-context.ts";
 import type { EngineJob } from "../../model/observation.ts";
 
 /** Says how to get past the Kafka record on which a job has failed, or where that record must be. */
 export function badRecordRemedy(
-  { jetJob: { metadata }, cluster }: Pick<JobContext, "jetJob" | "cluster">,
+  { jetJob: { metadata }, cluster, ledger }: Pick<JobContext, "jetJob" | "cluster" | "ledger">,
   { error = "", details }: EngineJob,
 ): { readonly remedy: string; readonly command?: string } | undefined {
   const record = findRecordName(error);
@@ -17,7 +17,12 @@ export function badRecordRemedy(
   const seek = `kubectl jet seek -n ${metadata.namespace} jetjob/${metadata.name}`;
   if (record) {
     const command = `${seek} --topic=${record.topic} --partition=${record.partition} --skip=${record.offset}`;
-    return { remedy: "or leave out this one record with the command, which keeps the state", command };
+    const current = findReported(details?.kafka?.topicIds, record.topic);
+    const isOutdated = ledger.kafka?.skip?.some(
+      ({ topic, topicId }) => topic === record.topic && current && topicId && topicId !== current,
+    );
+    const first = isOutdated ? "remove the entries for the earlier topic of this name from spec.kafka.skip, and " : "";
+    return { remedy: `or ${first}leave out this one record with the command, which keeps the state`, command };
   }
   const read = details?.kafka?.readSinceSnapshot;
   if (!read || read.at < (details?.snapshot?.stats?.endedAt ?? 0)) return undefined;

@@ -27,6 +27,28 @@ describe("a record on which the job fails", () => {
     expect([stampOf(resuming), ledgerOf(resuming).lastRevision]).toEqual([{ skip }, 1]);
   });
 
+  describe("of a topic that is then recreated", () => {
+    const range = { topic: "pay.v2", partition: 3, offset: 1207 };
+    const reporting = (id: number) => ({
+      details: { kafka: { topicIds: { occasion: "", at: 0, lines: ["pay 9", `pay.v2 ${id}`] } } },
+    });
+    const skipping = settle(stable, reporting(1), { spec: { kafka: { skip: [range] } } });
+    const recreated = settle(skipping, reporting(2));
+
+    test("stays bound to the earlier topic, unlike a later entry", () => {
+      const later = { ...range, offset: 5 };
+      expect(stampOf(settle(recreated, { spec: { kafka: { skip: [later, range] } } })).skip).toEqual([
+        { ...later, topicId: "2" },
+        { ...range, topicId: "1" },
+      ]);
+    });
+
+    test("has to be removed before the same offset can be skipped again", () => {
+      const again = settle(recreated, { job: failed("bad JSON for partition pay.v2-3 at offset 1207") }, reporting(2));
+      expect(blockerOf(again).remedy).toContain("remove the entries for the earlier topic");
+    });
+  });
+
   test.each([
     [0, true],
     [-1, false],
