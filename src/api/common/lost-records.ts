@@ -5,7 +5,10 @@ export type LossReason = (typeof recordLossReasons)[number];
 
 export interface LostRecords {
   readonly reason: LossReason;
-  /** The offsets for `InputLost`, and otherwise a number. That of a journal includes events that the source would have filtered out. */
+  /**
+   * The offsets for `InputLost`, and otherwise a number. That of a journal includes events that the source would have filtered out.
+   * For `OutputLost`, when and where the records were written may follow the number.
+   */
   readonly extent: string;
 }
 
@@ -22,12 +25,15 @@ export function describeLostRecords(job: string, { reason, extent }: LostRecords
         `${markers.InputLost} ${job} had yet to read, so its results lack them: ${extent}. ` +
         "Keep the topic's retention above the longest suspension or lag."
       );
-    case "OutputLost":
+    case "OutputLost": {
+      const [count, ...content] = extent.split(" ");
       return (
-        `${extent} records that ${job} wrote are lost, ${markers.OutputLost} before the job could commit it. ` +
-        "To write them again, start the job from an older snapshot. " +
+        `${count} records that ${job} wrote are lost, ${markers.OutputLost} before the job could commit it. ` +
+        (content.length > 0 ? `It wrote them ${content.join(" ")}. ` : "") +
+        "To write them again, start the job from an older snapshot, or seek back to their input. " +
         "Raise the sink's transaction.timeout.ms and the brokers' transaction.max.timeout.ms above the longest outage."
       );
+    }
     case "JournalOverflowed":
       return (
         `Up to ${extent} events ${markers.JournalOverflowed} ${job} read them, so its results may lack them. ` +

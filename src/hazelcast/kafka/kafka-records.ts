@@ -13,7 +13,10 @@ interface Section {
 export interface KafkaReport {
   /** The ranges of offsets that Kafka no longer had when the job came to them. */
   readonly lostInput?: Section | undefined;
-  /** Each line begins with the number of records in a transaction that Kafka has aborted. */
+  /**
+   * Each line begins with the number of records in a transaction that Kafka has aborted. When and where it had written
+   * follows after a line break, unless an earlier agent noted the transaction.
+   */
   readonly lostOutput?: Section | undefined;
   /** What the last seek did to each partition. */
   readonly seek?: Section | undefined;
@@ -36,6 +39,15 @@ export function findReported(section: Section | undefined, subject: string): str
 export function summarizeLines(lines: readonly string[], count: number): string {
   const newest = lines.slice(-count).map((line) => truncateText(line, 400));
   return [...newest, ...(lines.length > count ? [`and ${lines.length - count} more`] : [])].join("; ");
+}
+
+/** Returns the number of aborted records, followed by what is known about them. */
+export function describeLostOutput({ lostOutput }: KafkaReport): string | undefined {
+  const lines = lostOutput?.lines ?? [];
+  const count = lines.reduce((sum, line) => sum + Number.parseInt(line, 10), 0);
+  if (!count) return undefined;
+  const contents = lines.flatMap((line) => /\n(between .*)$/.exec(line)?.[1] ?? []);
+  return contents.length > 0 ? `${count} ${summarizeLines(contents, 4)}` : String(count);
 }
 
 export interface KafkaRecordName {

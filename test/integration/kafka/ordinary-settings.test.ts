@@ -235,7 +235,8 @@ describe("an exactly-once sink", { timeout: 300_000 }, () => {
     await rig.command("kafka write aborted 1 slow");
     await expect.poll(() => failureOf(id), polling).toContain("ProducerFencedException");
     await resume(id);
-    await expect.poll(() => lostOutput(id), polling).toEqual([expect.stringMatching(/^1 /)]);
+    const loss = /^1 .*\nbetween \S+Z and \S+Z, to topic aborted_out in partition 0 up to offset 0$/;
+    await expect.poll(() => lostOutput(id), polling).toEqual([expect.stringMatching(loss)]);
     await rig.command("kafka write aborted 1 next");
     expect(await firstCommitted("aborted")).toBe("[next]");
   });

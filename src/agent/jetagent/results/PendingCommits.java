@@ -14,34 +14,43 @@ final class PendingCommits {
 
     private final Processor.Context context;
     /** The notes outlast their job, because the next revision may have to commit. */
-    private final JobNotes<Long> notes;
+    private final JobNotes<Object> notes;
 
     PendingCommits(Processor.Context context) {
         this.context = context;
         notes = JobNotes.ofCluster(context);
     }
 
-    void add(Object id, long records) {
+    /** @param content has a key of its own, because members with an earlier agent take the note for a number */
+    void add(Object id, long records, String content) {
+        notes.use(map -> map.put(contentKey(id), content, NOTE_DAYS, TimeUnit.DAYS));
         notes.use(map -> map.put(key(id), records, NOTE_DAYS, TimeUnit.DAYS));
     }
 
     /** Returns null if the transaction has no note. */
     Long recordsOf(Object id) {
-        return notes.use(map -> map.get(key(id)));
+        return (Long) notes.use(map -> map.get(key(id)));
     }
 
     void remove(Object id) {
         notes.use(map -> map.remove(key(id)));
+        notes.use(map -> map.remove(contentKey(id)));
     }
 
     void reportLoss(Object id, long records) {
         context.logger()
                 .severe("Kafka has aborted the transaction " + id + ", so its " + records + " records are lost.");
-        KafkaReport.add(context, "lostOutput", "", Collections.singleton(records + " " + id));
+        Object content = notes.use(map -> map.get(contentKey(id)));
+        String line = records + " " + id + (content == null ? "" : "\n" + content);
+        KafkaReport.add(context, "lostOutput", "", Collections.singleton(line));
     }
 
     /** An ID's text includes the producer's epoch, which is new in each execution. */
     private static String key(Object id) {
         return "pending-commit/" + id;
+    }
+
+    private static String contentKey(Object id) {
+        return "pending-content/" + id;
     }
 }

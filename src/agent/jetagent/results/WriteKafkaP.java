@@ -32,6 +32,8 @@ final class WriteKafkaP extends ProcessorPatch {
     private long records;
 
     private long openedAt;
+    /** By the clock, just before the first record was sent. */
+    private long firstWriteMillis;
 
     WriteKafkaP(Processor original) throws ReflectiveOperationException {
         super(original);
@@ -89,6 +91,9 @@ final class WriteKafkaP extends ProcessorPatch {
     public void process(int ordinal, Inbox inbox) {
         requireUnexpired();
         int offered = inbox.size();
+        if (records == 0) {
+            firstWriteMillis = System.currentTimeMillis();
+        }
         super.process(ordinal, inbox);
         if (records == 0) {
             openedAt = System.nanoTime();
@@ -109,7 +114,7 @@ final class WriteKafkaP extends ProcessorPatch {
         }
         requireUnexpired();
         if (timeout != null && preparedId.get() != null) {
-            pending.add(preparedId.get(), records);
+            pending.add(preparedId.get(), records, TransactionContent.describe(pool.get(), firstWriteMillis));
         }
         records = 0;
         return true;

@@ -5,7 +5,7 @@ import type { EngineJobs, Job, JobDetails, JobList } from "../../../engine/jobs/
 import type { ExecutionRecord } from "../../../engine/jobs/job-config-and-record-codec.ts";
 import { unknown } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
-import { summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
+import { describeLostOutput, summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
 import { snapshotsOverdueSince } from "../../../hazelcast/overdue-snapshots.ts";
 import type {
   JobFacts,
@@ -125,11 +125,12 @@ function buildJobFacts(
   };
 }
 
-function listLostRecords({ lostEvents, kafka: { lostInput, lostOutput } = {} }: JobDetails): LostRecords[] {
-  const aborted = lostOutput?.lines.reduce((sum, line) => sum + Number.parseInt(line, 10), 0);
+function listLostRecords({ lostEvents, kafka = {} }: JobDetails): LostRecords[] {
+  const { lostInput } = kafka;
+  const aborted = describeLostOutput(kafka);
   return [
     ...(lostInput ? [{ reason: "InputLost", extent: summarizeLines(lostInput.lines, 4) } as const] : []),
-    ...(aborted ? [{ reason: "OutputLost", extent: String(aborted) } as const] : []),
+    ...(aborted ? [{ reason: "OutputLost", extent: aborted } as const] : []),
     ...(lostEvents ? [{ reason: "JournalOverflowed", extent: String(lostEvents) } as const] : []),
   ];
 }
