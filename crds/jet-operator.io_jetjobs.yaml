@@ -888,7 +888,7 @@ spec:
                     properties:
                       reason:
                         type: string
-                        description: ResultsMayChange, InputMayBeSkipped, InputExpiring, InputLost, OutputLost or JournalOverflowed.
+                        description: ResultsMayChange, InputMayBeSkipped, InputExpiring, InputLost, OutputLost, DroppedAsLate or JournalOverflowed.
                         maxLength: 128
                       message:
                         type: string

@@ -1,13 +1,13 @@
-/** Describes the input that a job could no longer read, and the output that Kafka has discarded. */
+/** Describes the input that a job could no longer read or has dropped, and the output that Kafka has discarded. */
 
-export const recordLossReasons = ["InputLost", "OutputLost", "JournalOverflowed"] as const;
+export const recordLossReasons = ["InputLost", "OutputLost", "JournalOverflowed", "DroppedAsLate"] as const;
 export type LossReason = (typeof recordLossReasons)[number];
 
 export interface LostRecords {
   readonly reason: LossReason;
   /**
-   * The offsets for `InputLost`, and otherwise a number. That of a journal includes events that the source would have filtered out.
-   * For `OutputLost`, when and where the records were written may follow the number.
+   * The offsets for `InputLost` and `DroppedAsLate`, and otherwise a number. That of a journal includes events that the source would
+   * have filtered out. For `OutputLost`, when and where the records were written may follow the number.
    */
   readonly extent: string;
 }
@@ -16,6 +16,7 @@ const markers: Record<LossReason, string> = {
   InputLost: "Kafka no longer had records that",
   OutputLost: "because Kafka aborted their transaction",
   JournalOverflowed: "left an event journal before",
+  DroppedAsLate: "Events were dropped as late after",
 };
 
 export function describeLostRecords(job: string, { reason, extent }: LostRecords): string {
@@ -39,6 +40,11 @@ export function describeLostRecords(job: string, { reason, extent }: LostRecords
         `Up to ${extent} events ${markers.JournalOverflowed} ${job} read them, so its results may lack them. ` +
         "Raise the journal's capacity, which all partitions share, or its time-to-live-seconds. " +
         "Then stop and start the cluster, because a journal keeps its settings through a rolling update."
+      );
+    case "DroppedAsLate":
+      return (
+        `${markers.DroppedAsLate} ${job} read a record that is dated in the future, so its results lack them. That record is at ${extent}. ` +
+        "To read them again, seek to the offset after it, and reset the watermark."
       );
   }
 }

@@ -148,7 +148,7 @@ export const status = z
       .array(
         z.object({
           reason: shortText().describe(
-            "ResultsMayChange, InputMayBeSkipped, InputExpiring, InputLost, OutputLost or JournalOverflowed.",
+            "ResultsMayChange, InputMayBeSkipped, InputExpiring, InputLost, OutputLost, DroppedAsLate or JournalOverflowed.",
           ),
           message: longText().describe("The stage, what happens to it, and the remedy."),
         }),

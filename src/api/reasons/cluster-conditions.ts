@@ -126,6 +126,10 @@ export const warningReasons = {
     meaning: "Events had left a journal before a job read them.",
     advice: "Repair its results, [enlarge the journal](connectors.md#event-journals), and accept `acknowledge-loss`.",
   },
+  DroppedAsLate: {
+    meaning: "A job has dropped events as late after a Kafka record from the future. The message has its offset.",
+    advice: "[Read them again](kafka.md#a-record-from-the-future), and accept `acknowledge-loss`.",
+  },
   OutputLost: {
     meaning: "Kafka has aborted records that a job will not write again.",
     advice:

@@ -274,6 +274,10 @@ export const jobEventReasons = {
     meaning: "`spec.kafka.seek` was not applied, or not confirmed. It is not tried again.",
     advice: "Read `status.seek`, remove the cause, and change the token.",
   },
+  DroppedAsLate: {
+    meaning: "The job has dropped events as late after a Kafka record from the future.",
+    advice: "[Read them again](kafka.md#a-record-from-the-future).",
+  },
   OutputLost: {
     meaning: "The job found that Kafka had aborted records which it will not write again.",
     advice: "Write them again from an older snapshot, and [raise the timeout](kafka.md#transactions).",

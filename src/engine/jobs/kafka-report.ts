@@ -15,6 +15,7 @@ const reportSchema = z.object({
   retention: section,
   oldInput: section,
   topicIds: section,
+  futureRecords: section,
 });
 
 export function fetchKafkaReport(session: ProtocolSession, id: JobId): Promise<KafkaReport | undefined> {

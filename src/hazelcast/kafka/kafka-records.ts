@@ -28,6 +28,8 @@ export interface KafkaReport {
   readonly oldInput?: Section | undefined;
   /** Each line has a topic, and an ID that changes when the topic is recreated. */
   readonly topicIds?: Section | undefined;
+  /** Each line has the timestamp of a record that was dated in the future, and its place. */
+  readonly futureRecords?: Section | undefined;
 }
 
 /** Returns the rest of the line that begins with this word. */
@@ -48,6 +50,13 @@ export function describeLostOutput({ lostOutput }: KafkaReport): string | undefi
   if (!count) return undefined;
   const contents = lines.flatMap((line) => /\n(between .*)$/.exec(line)?.[1] ?? []);
   return contents.length > 0 ? `${count} ${summarizeLines(contents, 4)}` : String(count);
+}
+
+/** Names the records that are still in the future. The others no longer make a current event late. */
+export function describeFutureRecords(report: KafkaReport | undefined, now: number): string | undefined {
+  const ahead = report?.futureRecords?.lines.filter((line) => Number.parseInt(line, 10) > now) ?? [];
+  const places = ahead.map((line) => line.slice(line.indexOf(" ") + 1));
+  return places.length > 0 ? summarizeLines(places, 4) : undefined;
 }
 
 export interface KafkaRecordName {

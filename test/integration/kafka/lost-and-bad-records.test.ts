@@ -4,7 +4,7 @@ import { afterAll, afterEach, describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createJobLoadClient } from "../../../src/engine/metrics/job-load-client.ts";
 import { type JobFlow, nextJobFlow } from "../../../src/hazelcast/job-flow.ts";
-import { findRecordName, findReported } from "../../../src/hazelcast/kafka/kafka-records.ts";
+import { describeFutureRecords, findRecordName, findReported } from "../../../src/hazelcast/kafka/kafka-records.ts";
 import { deployer, engineJobs, knownValue, signal } from "../launcher/deployments.ts";
 import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
 
@@ -187,6 +187,7 @@ describe("a job with default settings", { timeout: 300_000 }, () => {
     expect(await job.results()).toBe(firstWindow);
     const logs = rig.cluster.members.flatMap((member) => member.log()).join();
     expect(logs).toMatch(/for partition future-0 at offset 1 has the timestamp \d+, which is in the future/);
+    expect(describeFutureRecords(await job.report(), Date.now())).toBe("offset 1 in partition 0 of topic future");
     await job.seek({ topic: "future", partition: 0, offset: 2, resetWatermark: true });
     await expect.poll(job.results, polling).toContain(`${start + 6_000}=2`);
   });

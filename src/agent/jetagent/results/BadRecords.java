@@ -6,7 +6,9 @@ import com.hazelcast.function.FunctionEx;
 import com.hazelcast.function.ToLongFunctionEx;
 import com.hazelcast.jet.JetException;
 import com.hazelcast.jet.core.Processor;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
@@ -68,7 +70,7 @@ final class BadRecords {
             try {
                 long timestamp = timestampOf.applyAsLong(item);
                 if (timestamp > plausibleUntil) {
-                    logIfInFuture(timestamp);
+                    reportIfInFuture(timestamp);
                 }
                 return timestamp;
             } catch (Exception failure) {
@@ -78,11 +80,20 @@ final class BadRecords {
         };
     }
 
-    /** Only the first such record is logged, because a job may count its time in another unit. */
-    private void logIfInFuture(long timestamp) {
-        plausibleUntil = System.currentTimeMillis() + FUTURE_MILLIS;
+    /** The next report needs a record that is twice as far ahead, because a job may count its time in another unit. */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    private void reportIfInFuture(long timestamp) {
+        long now = System.currentTimeMillis();
+        plausibleUntil = now + FUTURE_MILLIS;
         if (timestamp > plausibleUntil) {
-            plausibleUntil = Long.MAX_VALUE;
+            plausibleUntil = timestamp + Math.min(timestamp - now, Long.MAX_VALUE - timestamp);
+            String line = timestamp + " "
+                    + describe(
+                            source.topicOfRecord(record),
+                            source.partitionOfRecord(record),
+                            source.offsetOfRecord(record));
+            CompletableFuture.runAsync(
+                    () -> KafkaReport.add(context, "futureRecords", "", Collections.singleton(line)));
             context.logger()
                     .warning("The record " + name() + " has the timestamp " + timestamp + ", which is in the future.");
         }
@@ -112,13 +123,17 @@ final class BadRecords {
         if (listedFor.isEmpty()) {
             return false;
         }
-        String place = "offset " + offset + " in partition " + partition + " of topic " + topic;
+        String place = describe(topic, partition, offset);
         if (topicIds != null && listedFor.stream().allMatch(id -> topicIds.isOtherThan(topic, id))) {
             context.logger().info("Reading " + place + ", because spec.kafka.skip lists it for an earlier topic.");
             return false;
         }
         context.logger().warning("Skipping " + place + ", as spec.kafka.skip requests.");
         return true;
+    }
+
+    private static String describe(String topic, int partition, long offset) {
+        return "offset " + offset + " in partition " + partition + " of topic " + topic;
     }
 
     /** The name is a suppressed exception, because the engine decides by the error's class whether to restart the job. */

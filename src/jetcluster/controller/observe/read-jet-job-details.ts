@@ -5,7 +5,7 @@ import type { EngineJobs, Job, JobDetails, JobList } from "../../../engine/jobs/
 import type { ExecutionRecord } from "../../../engine/jobs/job-config-and-record-codec.ts";
 import { unknown } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
-import { describeLostOutput, summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
+import { describeFutureRecords, describeLostOutput, summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
 import { snapshotsOverdueSince } from "../../../hazelcast/overdue-snapshots.ts";
 import type {
   JobFacts,
@@ -102,6 +102,7 @@ function buildJobFacts(
   // The execution record was read after the job list, so it may show a suspension that the list does not show yet.
   const suspension = job.suspension ?? record?.suspension;
   const lostRecords = details ? listLostRecords(details) : [];
+  const futureRecords = describeFutureRecords(details?.kafka, now);
   return {
     id: job.id,
     name: job.name,
@@ -120,6 +121,7 @@ function buildJobFacts(
     recordedAt: record?.timestamp,
     snapshotsOverdueSince: snapshotsOverdueSince(job, config, record, now),
     ...(lostRecords.length > 0 && { lostRecords }),
+    ...(futureRecords !== undefined && { futureRecords }),
     lastActive: undefined,
     completeness: completeness ?? { kind: "Small", chunks: 0 },
   };

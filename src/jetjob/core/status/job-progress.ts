@@ -93,7 +93,7 @@ export function progressBlocker(inputs: ProgressInputs, blockage: Blockage | und
   const { observation, owned } = inputs;
   if (owned?.status !== "RUNNING" && owned?.status !== "COMPLETING") return undefined;
   const command = jobLogsCommand(observation.jetJob);
-  if (!blockage) return unprovenRecovery(inputs, command) ?? futureWatermarkBlocker(observation);
+  if (!blockage) return unprovenRecovery(inputs, command) ?? futureWatermarkBlocker(observation, owned);
   const { since, stage } = blockage;
   const { namespace } = observation.jetJob.metadata;
   const remedy =

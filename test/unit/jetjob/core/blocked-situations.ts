@@ -21,6 +21,7 @@ const doubt = (state: "Incomplete" | "Unchecked") => ({ cluster: { doubtfulSnaps
 const sqlUpgrade = runUntil("wait WaitingForLock", settle(created, { spec: sql("alerts") }), { spec: sql("alarms") });
 const unloadable = { ...canceled, wasCanceled: false, error: "ClassNotFoundException" };
 
+const futureRecords = { occasion: "", at: 0, lines: ["9999999999999 offset 7 in partition 2 of topic pay"] };
 const droppingAll: JobFlow = {
   ...{ executionId: "e", collectedAt: 0, sampledMillis: 0, quietMillis: 0, itemsIn: 10, itemsOut: 0 },
   ...{ stages: [], waitingAt: undefined, stuckMillis: 0 },
@@ -98,5 +99,10 @@ export const blockedSituations: Record<JobBlockReason, readonly [JobObservation,
   Verifying: [verifying, "RUNNING"],
   ViewSettling: [edit(suspended, { engine: { stableSince: stable.now } }), "spec.splitBrain.settleSeconds"],
   WaitingForLock: [edit(prepared, { cluster: { lock: { name: "billing", uid: "other", token: "1" } } }), "billing"],
-  WatermarkInFuture: [edit(stable, { observation: { flow: droppingAll } }), "window", "--reset-watermark"],
+  WatermarkInFuture: [
+    edit(stable, { observation: { flow: droppingAll }, details: { kafka: { futureRecords } } }),
+    "window",
+    "offset 7 in partition 2",
+    "--reset-watermark",
+  ],
 };

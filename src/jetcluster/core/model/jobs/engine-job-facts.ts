@@ -76,6 +76,8 @@ export interface JobFacts {
   readonly snapshotsOverdueSince?: Millis | undefined;
   /** What the members report now. The ledger keeps it for longer. */
   readonly lostRecords?: readonly LostRecords[];
+  /** The Kafka records that the job has read and that are dated in the future. They need not have caused a loss. */
+  readonly futureRecords?: string;
   /**
    * For a job that is neither running nor suspended: how long the operator has seen it in transition, and how long it
    * has made no progress. These are durations, because they are measured with a different clock than the observation's.

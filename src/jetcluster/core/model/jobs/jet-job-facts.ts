@@ -20,6 +20,8 @@ export interface JetJobFacts {
   readonly awaitsOperation?: true;
   /** The job is to be suspended or resumed before the next member leaves. */
   readonly awaitsTurn?: true;
+  /** A stage has been dropping all its events as late. */
+  readonly dropsAllEvents?: true;
   /** When `spec.startFrom` last set the job's state. */
   readonly stateReplacedAt?: string;
 }
@@ -52,6 +54,7 @@ export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
     lockRequest: status?.lockRequest,
     ...(["ClusterBusy", "AwaitingTurn", "JobFailed"].includes(reason) && { awaitsOperation: true }),
     ...(reason === "AwaitingTurn" && { awaitsTurn: true }),
+    ...(status?.blockedBy?.some(({ check }) => check === "WatermarkInFuture") && { dropsAllEvents: true }),
     ...(status?.stateReplacedAt !== undefined && { stateReplacedAt: status.stateReplacedAt }),
   };
 }

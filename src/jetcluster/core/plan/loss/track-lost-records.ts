@@ -1,5 +1,6 @@
 /** Keeps the report of a job's lost input or output in the ledger until the user acknowledges it. */
 
+import type { LostRecords } from "../../../../api/common/lost-records.ts";
 import { contentHash } from "../../../../lib/hash.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
@@ -8,6 +9,7 @@ import { mayAcknowledgeRecords } from "../../ledger/ledger.ts";
 import { usedAcceptance, withNextEpoch } from "../../ledger/transition-helpers.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { unfinishedJobs } from "../../model/jobs/job-status-queries.ts";
+import { knownJetJobs } from "../../model/jobs/managed-jobs.ts";
 import { observationTime } from "../../model/observation.ts";
 import { requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
@@ -37,8 +39,10 @@ export function trackLostRecords(context: LedgerContext): Step | undefined {
 function currentLosses(context: LedgerContext, { open, acknowledged }: LostRecordsNotice): OpenLoss[] {
   const at = observationTime(context);
   const reported = unfinishedJobs(context)
-    .flatMap(({ id, name, lostRecords = [] }) =>
-      lostRecords.map((loss): OpenLoss => ({ jobId: id, ...(name !== undefined && { name }), ...loss, at })),
+    .flatMap(({ id, name, lostRecords = [], futureRecords }) =>
+      [...lostRecords, ...lateEvents(context, id, futureRecords)].map(
+        (loss): OpenLoss => ({ jobId: id, ...(name !== undefined && { name }), ...loss, at }),
+      ),
     )
     .filter((loss) => !acknowledged.some((seen) => isSameKind(seen, loss) && seen.hash === contentHash(loss.extent)));
   const refreshed = open.map((loss) => {
@@ -49,6 +53,13 @@ function currentLosses(context: LedgerContext, { open, acknowledged }: LostRecor
   });
   const added = reported.filter((loss) => !open.some((each) => isSameKind(each, loss)));
   return [...refreshed, ...added].slice(0, maxOpenLosses);
+}
+
+/** The source knows the record, and only the JetJob's status says whether events were dropped after it. */
+function lateEvents(context: LedgerContext, id: string, futureRecords: string | undefined): LostRecords[] {
+  if (futureRecords === undefined) return [];
+  const hasDropped = knownJetJobs(context).some(({ jobId, dropsAllEvents }) => jobId === id && dropsAllEvents);
+  return hasDropped ? [{ reason: "DroppedAsLate", extent: futureRecords }] : [];
 }
 
 function acknowledge(context: LedgerContext, { open, acknowledged }: LostRecordsNotice): LostRecordsNotice {

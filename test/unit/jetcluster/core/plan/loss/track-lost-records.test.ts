@@ -1,6 +1,8 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { annotation } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../../../../../src/api/jetjob/jet-job.ts";
 import type { Ledger } from "../../../../../../src/jetcluster/core/ledger/ledger.ts";
+import { jetJobFacts } from "../../../../../../src/jetcluster/core/model/jobs/jet-job-facts.ts";
 import type { Observation } from "../../../../../../src/jetcluster/core/model/observation.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
@@ -56,4 +58,30 @@ test("a loss that keeps growing is written at most once a minute", () => {
   expect(report(settled({ ...recorded, lostRecords: { open, acknowledged: [] } }, "later ones")).text).toContain(
     "later ones",
   );
+});
+
+describe("a Kafka record from the future", () => {
+  const futureRecords = "offset 7 in partition 2 of topic pay";
+
+  function afterJetJobShows(check: string, jobId = "r"): Ledger {
+    const ledger = formedLedger(3);
+    const jetJob = { metadata: { name: "reader", uid: "u" }, spec: {}, status: { jobId, blockedBy: [{ check }] } };
+    const jobs = [{ id: "r", name: "reader", futureRecords }];
+    const step = plan({
+      ...observe({ size: 3, spec: { jobs: { allowJetJobs: true } }, ledger, jobs }),
+      jetJobs: { known: true, jobs: [jetJobFacts(jetJob as unknown as JetJob)] },
+    });
+    return step.kind === "effect" && step.effect.kind === "WriteLedger" ? step.effect.ledger : ledger;
+  }
+
+  test("is reported as a loss after the watermark is reset, until that is acknowledged", () => {
+    const reset = settled(afterJetJobShows("WatermarkInFuture"), undefined);
+    expect(report(reset).text).toEqual(naming(/^False DroppedAsLate: /, "reader (r)", futureRecords));
+    expect(report(settled(reset, undefined, report(reset).accept)).text).toMatch(/^True /);
+  });
+
+  test("is no loss unless its own job drops events", () => {
+    expect(afterJetJobShows("ClusterBusy").lostRecords).toBeUndefined();
+    expect(afterJetJobShows("WatermarkInFuture", "other").lostRecords).toBeUndefined();
+  });
 });
