@@ -2,6 +2,7 @@
 
 import * as z from "zod";
 import type { Seek, SkippedRange } from "../../api/jetjob/kafka.ts";
+import { formatCount } from "../../lib/format-numbers.ts";
 import type { Options, OptionValues } from "../command-definition.ts";
 import { UsageError } from "../errors.ts";
 
@@ -66,7 +67,8 @@ export function describeSkip({ topic, partition, offset, lastOffset }: SkippedRa
   return `From its next start on, the job leaves out ${records} in partition ${partition} of topic ${topic}. A job that has failed starts again now.`;
 }
 
-export function describeSeek({ topic, partition, offset, time, resetWatermark }: Seek): string[] {
+/** @param position the last known offset of the job's next record in that partition */
+export function describeSeek({ topic, partition, offset, time, resetWatermark }: Seek, position?: number): string[] {
   const watermark = resetWatermark
     ? "All stages forget their watermarks, so a window that has closed can open again, and its new result has only the events from now on."
     : "The watermarks stay, so windows and timeouts drop the events that are older. After a move forward, open windows close without the skipped events.";
@@ -75,8 +77,24 @@ export function describeSeek({ topic, partition, offset, time, resetWatermark }:
   const target = offset === undefined ? `its first record from ${time} on` : `offset ${offset}`;
   return [
     `In ${partitions} of ${topic === undefined ? "every topic" : `topic ${topic}`}, the job continues at ${target}.`,
-    "If that is after its position, the records in between are skipped.",
-    "If it is before, they are read again: the state counts them twice, and the sinks write them again.",
+    ...describeDirection(offset, position),
     watermark,
   ];
+}
+
+const repetition = "the state counts them twice, and the sinks write them again";
+
+function describeDirection(offset: number | undefined, position: number | undefined): string[] {
+  if (offset === undefined || position === undefined)
+    return [
+      "If that is after its position, the records in between are skipped.",
+      `If it is before, they are read again: ${repetition}.`,
+    ];
+  const known = `Its last known position is offset ${position}`;
+  const records = formatCount(Math.abs(offset - position), "record");
+  const caveat = "A running job may pass the new offset before the move, and then reads those records again.";
+  if (offset === position) return [`${known} too.`, caveat];
+  return offset < position
+    ? [`${known}, so it moves back and reads about ${records} again, if Kafka still has them: ${repetition}.`]
+    : [`${known}, so it moves forward and skips about ${records}, or fewer if the partition ends earlier.`, caveat];
 }

@@ -15,6 +15,7 @@ const reportSchema = z.object({
   retention: section,
   oldInput: section,
   topicIds: section,
+  positions: section,
   futureRecords: section,
 });
 

@@ -28,6 +28,8 @@ export interface KafkaReport {
   readonly oldInput?: Section | undefined;
   /** Each line has a topic, and an ID that changes when the topic is recreated. */
   readonly topicIds?: Section | undefined;
+  /** Each line has TOPIC/PARTITION, and the job's next offset there. That of a running job is some seconds old. */
+  readonly positions?: Section | undefined;
   /** Each line has the timestamp of a record that was dated in the future, and its place. */
   readonly futureRecords?: Section | undefined;
 }
@@ -35,6 +37,11 @@ export interface KafkaReport {
 /** Returns the rest of the line that begins with this word. */
 export function findReported(section: Section | undefined, subject: string): string | undefined {
   return section?.lines.find((line) => line.startsWith(`${subject} `))?.slice(subject.length + 1);
+}
+
+export function findPosition(report: KafkaReport | undefined, topic: string, partition: number): number | undefined {
+  const offset = findReported(report?.positions, `${topic}/${partition}`);
+  return offset === undefined ? undefined : Number(offset);
 }
 
 /** Lists the newest lines, so that the text changes with each further one. */

@@ -4,7 +4,12 @@ import { afterAll, afterEach, describe, expect, test } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { createJobLoadClient } from "../../../src/engine/metrics/job-load-client.ts";
 import { type JobFlow, nextJobFlow } from "../../../src/hazelcast/job-flow.ts";
-import { describeFutureRecords, findRecordName, findReported } from "../../../src/hazelcast/kafka/kafka-records.ts";
+import {
+  describeFutureRecords,
+  findPosition,
+  findRecordName,
+  findReported,
+} from "../../../src/hazelcast/kafka/kafka-records.ts";
 import { deployer, engineJobs, knownValue, signal } from "../launcher/deployments.ts";
 import { frugalJavaOptions, startKafkaRig } from "./kafka-rig.ts";
 
@@ -153,6 +158,8 @@ describe("a job with default settings", { timeout: 300_000 }, () => {
     const job = await SummingJob.start("moved");
     await job.write(1, 2, 4);
     await job.reaches(7);
+    const position = async () => findPosition(await job.report(), "moved", 0);
+    await expect.poll(position, polling).toBe(3);
     await job.suspend();
     await job.seek({ topic: "moved", partition: 0, offset: 1 });
     await job.reaches(13);
@@ -164,6 +171,7 @@ describe("a job with default settings", { timeout: 300_000 }, () => {
     await job.reaches(113);
 
     await job.suspend();
+    await expect.poll(position, polling).toBe(4);
     await job.write(1_000);
     await job.seek({ topic: "moved", partition: 0, offset: 999 });
     await job.write(200);

@@ -208,6 +208,17 @@ final class KafkaPositions {
         saved.putAll(saving);
     }
 
+    /** Returns the offset of the next record, by partition. */
+    Map<Object, Long> current() {
+        Map<Object, Long> offsets = new HashMap<>();
+        positioned.forEach(partition -> offsets.put(partition, source.nextOffset(partition)));
+        return offsets;
+    }
+
+    Map<Object, Long> saved() {
+        return saved;
+    }
+
     /** If a later stage has failed on a record, it is among these. */
     List<String> describeReadSinceSnapshot() {
         List<String> ranges = new ArrayList<>();

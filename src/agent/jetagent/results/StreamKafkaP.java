@@ -86,7 +86,7 @@ final class StreamKafkaP extends ProcessorPatch {
         try {
             if (Duty.KAFKA_SEEK.isEnabled()) {
                 badRecords = new BadRecords(source, topicIds, requests, context);
-                progress = topicIds == null ? null : new KafkaProgress(source, topicIds, context);
+                progress = topicIds == null ? null : new KafkaProgress(source, topicIds, positions, context);
             }
         } catch (ReflectiveOperationException | RuntimeException unsupported) {
             context.logger().warning("This source can neither name nor skip a bad record.", unsupported);
@@ -179,7 +179,7 @@ final class StreamKafkaP extends ProcessorPatch {
     public void close() throws Exception {
         try {
             if (progress != null) {
-                progress.report();
+                progress.reportEnd();
             }
             List<String> ranges = positions == null ? Collections.emptyList() : positions.describeReadSinceSnapshot();
             if (badRecords != null && !ranges.isEmpty()) {

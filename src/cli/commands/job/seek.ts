@@ -7,6 +7,7 @@ import { defineCommand, type Invocation } from "../../command-definition.ts";
 import { Refused } from "../../errors.ts";
 import { editJetJob } from "../../jetjob/edit-jet-job.ts";
 import { parseJetJobName, readJetJob } from "../../jetjob/fetch-jet-jobs.ts";
+import { fetchLastKnownPosition } from "../../jetjob/last-known-position.ts";
 import { describeSeek, describeSkip, parseSeekRequest, seekOptions } from "../../jetjob/seek-request.ts";
 import { printEditResult } from "../../print-patch-result.ts";
 
@@ -26,10 +27,11 @@ A move first says what it does, and happens only with --yes. The job is suspende
     const name = parseJetJobName(call.positionals[0] ?? "");
     const request = parseSeekRequest(call.optionValues, new Date(call.now).toISOString());
     if ("skip" in request) return skipRecords(call, name, request.skip);
-    const consequences = [...describeSeek(request.seek), inManifest(request)];
+    const session = call.connect();
+    const position = await fetchLastKnownPosition(session, name, request.seek);
+    const consequences = [...describeSeek(request.seek, position), inManifest(request)];
     if (!call.optionValues.yes)
       throw new Refused(["nothing was changed; add --yes to do this:", ...consequences].join(" "));
-    const session = call.connect();
     const edit = await editJetJob(session, name, (job) => kafkaPatch(job, request));
     const message = await waitForResult(session, edit.object as JetJob, request.seek, call);
     return printEditResult(call, { ...edit, message, notes: consequences });

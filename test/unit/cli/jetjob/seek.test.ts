@@ -1,6 +1,9 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { describeSeek } from "../../../../src/cli/jetjob/seek-request.ts";
+import { findPosition } from "../../../../src/hazelcast/kafka/kafka-records.ts";
 import { naming } from "../../../naming.ts";
-import { type ApiServer, apiServer, now } from "../fake-api-server.ts";
+import { cluster } from "../cluster-fixture.ts";
+import { type ApiServer, apiServer, now, sendError } from "../fake-api-server.ts";
 import { jetJob } from "./job-fixture.ts";
 
 let api: ApiServer;
@@ -28,8 +31,33 @@ test("adds each skipped record once, and prints the list for a manifest", async 
 
 test("says what a move does, and makes it only with --yes", async () => {
   const refused = await seek("--topic=pay --partition=3 --offset=0");
-  expect(refused).toMatchObject({ code: 1, errors: naming("--yes", "offset 0", "twice", "watermarks stay") });
+  expect(refused).toMatchObject({
+    code: 1,
+    errors: naming("--yes", "offset 0", "If it is before", "twice", "watermarks stay"),
+  });
   expect(fraud().spec).not.toHaveProperty("kafka");
+});
+
+test.each([
+  [1_000, "moves back and reads about 4000 records again"],
+  [1_005_000, "moves forward and skips about 1000000 records"],
+  [5_000, "position is offset 5000 too"],
+])("says where offset %i is from the position that a member reports", (offset, direction) => {
+  const position = findPosition({ positions: { occasion: "", at: 0, lines: ["pay/30 1", "pay/3 5000"] } }, "pay", 3);
+  expect(describeSeek({ topic: "pay", partition: 3, offset, token }, position).join(" ")).toContain(direction);
+});
+
+test("asks a member for the position, and gives the general text without the permission for that", async () => {
+  const labels = { "jet-operator.io/cluster": "orders" };
+  const metadata = { name: "orders-0", namespace: "shop", resourceVersion: "1", labels };
+  api.objects["jetclusters"] = [cluster("orders")];
+  api.objects["pods"] = [{ metadata, status: { conditions: [{ type: "Ready", status: "True" }] } }];
+  api.instead = ({ url }, response) => {
+    if (url?.includes("portforward")) sendError(response, 403, "Forbidden", "forbidden");
+    return response.headersSent;
+  };
+  expect((await seek("--topic=pay --partition=3 --offset=0")).errors).toEqual(naming("--yes", "If it is before"));
+  expect(api.requests.join()).toContain("orders-0/portforward");
 });
 
 test.each([
