@@ -12,7 +12,7 @@ import { launcherResultSchema } from "../model/launcher-result.ts";
 import type { Program } from "../model/program.ts";
 
 /** Every write has this version. The earlier ones have the same fields, or fewer. */
-export const jobLedgerVersion = 4;
+export const jobLedgerVersion = 5;
 
 /** The key of the ConfigMap that holds the ledger as JSON. */
 export const ledgerKey = "ledger";
@@ -149,7 +149,7 @@ const historyEntrySchema = z.object({
 });
 
 export const ledgerSchema = z.object({
-  v: z.literal([1, 2, 3, jobLedgerVersion]),
+  v: z.literal([1, 2, 3, 4, jobLedgerVersion]),
   /** Incremented with each write. */
   epoch: z.int().min(1),
   lastRevision: z.int().min(0),
