@@ -47,8 +47,8 @@ function currentLosses(context: LedgerContext, { open, acknowledged }: LostRecor
     .filter((loss) => !acknowledged.some((seen) => isSameKind(seen, loss) && seen.hash === contentHash(loss.extent)));
   const refreshed = open.map((loss) => {
     const now = reported.find((each) => isSameKind(each, loss) && each.extent !== loss.extent);
-    // A journal's count begins again after a quiet hour.
-    const isLess = Number(now?.extent) < Number(loss.extent);
+    // A journal's count begins again after a quiet hour, and that of lost output after a stop.
+    const isLess = Number.parseInt(now?.extent ?? "", 10) < Number.parseInt(loss.extent, 10);
     return now && !isLess && context.now - Date.parse(loss.at) >= refreshMillis ? now : loss;
   });
   const added = reported.filter((loss) => !open.some((each) => isSameKind(each, loss)));

@@ -7,6 +7,7 @@ import type { Observation } from "../../../../../../src/jetcluster/core/model/ob
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
+import { explainCluster } from "../../../../../../src/views/incident.ts";
 import { naming } from "../../../../../naming.ts";
 import { formedLedger, now, observe } from "../../observation-fixture.ts";
 
@@ -60,6 +61,16 @@ test("a loss that keeps growing is written at most once a minute", () => {
   );
 });
 
+test("a smaller count does not replace a larger one, also if a description follows it", () => {
+  const open = recorded.lostRecords!.open.map((loss) => ({
+    ...loss,
+    extent: "900 between 1 and 2",
+    at: new Date(now - 60_000).toISOString(),
+  }));
+  const ledger = { ...recorded, lostRecords: { open, acknowledged: [] } };
+  expect(settled(ledger, "5 between 3 and 4")).toEqual(ledger);
+});
+
 describe("a Kafka record from the future", () => {
   const futureRecords = "offset 7 in partition 2 of topic pay";
 
@@ -78,6 +89,18 @@ describe("a Kafka record from the future", () => {
     const reset = settled(afterJetJobShows("WatermarkInFuture"), undefined);
     expect(report(reset).text).toEqual(naming(/^False DroppedAsLate: /, "reader (r)", futureRecords));
     expect(report(settled(reset, undefined, report(reset).accept)).text).toMatch(/^True /);
+  });
+
+  test("is explained like lost input", () => {
+    const explain = (ledger: Ledger) => {
+      const observation = seen(ledger, undefined);
+      const status = buildStatus(assess(observation, plan(observation)));
+      return JSON.stringify(explainCluster({ ...observation.cluster, status }, []));
+    };
+    expect(explain(recorded)).toEqual(naming("is affected (InputLost)", gap));
+    expect(explain(afterJetJobShows("WatermarkInFuture"))).toEqual(
+      naming("is affected (DroppedAsLate)", futureRecords),
+    );
   });
 
   test("is no loss unless its own job drops events", () => {
