@@ -3,8 +3,8 @@
  * A seek is bound to the snapshot of the suspended job, so that it applies exactly once (docs/decisions/0133-kafka-seek.md).
  */
 
-import type { Seek } from "../../../api/jetjob/kafka.ts";
-import { findReported, summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
+import type { Seek, SkippedRange } from "../../../api/jetjob/kafka.ts";
+import { findRecordName, findReported, summarizeLines } from "../../../hazelcast/kafka/kafka-records.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import { sameJson } from "../../../lib/same-json.ts";
 import type { JobLedger } from "../ledger/ledger.ts";
@@ -31,16 +31,25 @@ export function recordSkippedRecords({ jetJob, ledger }: Requested): JobStep | u
   return record({ ledger }, change, "recording the Kafka records to skip");
 }
 
-/** Binds each new entry to the topic that the job has last seen. Must precede every step that starts or replaces the job. */
+/**
+ * Binds each new entry to the topic that the job has last seen, and binds it again if the job fails on that very record in
+ * another topic, such as a mirror. Must precede every step that starts or replaces the job.
+ */
 export function recordTopicsOfSkippedRecords(context: JobContext): JobStep | undefined {
   const { kafka } = context.ledger;
   const reported = context.owned?.details?.kafka?.topicIds;
   const skip = kafka?.skip?.map((range) => {
-    const topicId = range.topicId ?? findReported(reported, range.topic);
+    const current = findReported(reported, range.topic);
+    const topicId = hasFailedOn(context.owned, range) ? (current ?? range.topicId) : (range.topicId ?? current);
     return topicId === undefined ? range : { ...range, topicId };
   });
   if (!skip || sameJson(skip, kafka?.skip)) return undefined;
   return record(context, { kafka: { ...kafka, skip } }, "recording the topics of the Kafka records to skip");
+}
+
+/** A longer range does not count, because its other records may be good ones. */
+function hasFailedOn(job: EngineJob | undefined, { topic, partition, offset, lastOffset }: SkippedRange): boolean {
+  return (lastOffset ?? offset) === offset && sameJson(findRecordName(job?.error ?? ""), { topic, partition, offset });
 }
 
 /** Returns the seek in the spec, unless it has begun. */

@@ -17,17 +17,17 @@ export function badRecordRemedy(
   const seek = `kubectl jet seek -n ${metadata.namespace} jetjob/${metadata.name}`;
   if (record) {
     const command = `${seek} --topic=${record.topic} --partition=${record.partition} --skip=${record.offset}`;
-    const current = findReported(details?.kafka?.topicIds, record.topic);
-    const isOutdated = ledger.kafka?.skip?.some(
-      ({ topic, topicId }) => topic === record.topic && current && topicId && topicId !== current,
-    );
-    const first = isOutdated ? "remove the entries for the earlier topic of this name from spec.kafka.skip, and " : "";
-    return { remedy: `or ${first}leave out this one record with the command, which keeps the state`, command };
+    return { remedy: "or leave out this one record with the command, which keeps the state", command };
   }
   const read = details?.kafka?.readSinceSnapshot;
   if (!read || read.at < (details?.snapshot?.stats?.endedAt ?? 0)) return undefined;
+  const hasOutdatedEntry = ledger.kafka?.skip?.some(
+    ({ topic, topicId }) => topicId && topicId !== (findReported(details?.kafka?.topicIds, topic) ?? topicId),
+  );
+  const first = hasOutdatedEntry ? "; first remove the entries for an earlier topic from spec.kafka.skip" : "";
+  const command = `${seek} --topic=TOPIC --partition=NUMBER --skip=OFFSET`;
   return {
-    remedy: `if a record causes it, that is among ${summarizeLines(read.lines, 6)}, and ${seek} --topic=TOPIC --partition=NUMBER --skip=OFFSET leaves it out`,
+    remedy: `if a record causes it, that is among ${summarizeLines(read.lines, 6)}, and ${command} leaves it out${first}`,
   };
 }
 

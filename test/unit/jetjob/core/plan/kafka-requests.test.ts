@@ -43,9 +43,20 @@ describe("a record on which the job fails", () => {
       ]);
     });
 
-    test("has to be removed before the same offset can be skipped again", () => {
-      const again = settle(recreated, { job: failed("bad JSON for partition pay.v2-3 at offset 1207") }, reporting(2));
-      expect(blockerOf(again).remedy).toContain("remove the entries for the earlier topic");
+    test.each([
+      [range, 1207, "2"],
+      [range, 1208, "1"],
+      [{ ...range, lastOffset: 1300 }, 1207, "1"],
+    ])("binds %j after a failure at offset %i to topic %s", (entry, offset, topicId) => {
+      const bound = settle(stable, reporting(1), { spec: { kafka: { skip: [entry] } } });
+      const job = failed(`bad JSON for partition pay.v2-3 at offset ${offset}`);
+      expect(stampOf(settle(bound, { job }, reporting(2))).skip).toEqual([{ ...entry, topicId }]);
+    });
+
+    test("has to be removed if a later stage fails, which names no record", () => {
+      const readSinceSnapshot = { occasion: "e", at: Number.MAX_SAFE_INTEGER, lines: ["offsets 1200 to 1210"] };
+      const details = { kafka: { ...reporting(2).details.kafka, readSinceSnapshot } };
+      expect(blockerOf(settle(recreated, { job: failed("boom") }, { details })).remedy).toContain("first remove");
     });
   });
 
