@@ -30,7 +30,7 @@ export interface KafkaReport {
   readonly topicIds?: Section | undefined;
   /** Each line has TOPIC/PARTITION, and the job's next offset there. That of a running job is some seconds old. */
   readonly positions?: Section | undefined;
-  /** Each line has the timestamp of a record that was dated in the future, and its place. */
+  /** Each line has the timestamp of a record that was dated in the future, and its place. A reset of the watermark empties it. */
   readonly futureRecords?: Section | undefined;
 }
 
@@ -59,11 +59,15 @@ export function describeLostOutput({ lostOutput }: KafkaReport): string | undefi
   return contents.length > 0 ? `${count} ${summarizeLines(contents, 4)}` : String(count);
 }
 
-/** Names the records that are still in the future. The others no longer make a current event late. */
+/**
+ * Names the records from the future, as long as one of them can still make a current event late. The text changes only with the
+ * report and not with the clock, because a changed text counts as a further loss.
+ */
 export function describeFutureRecords(report: KafkaReport | undefined, now: number): string | undefined {
-  const ahead = report?.futureRecords?.lines.filter((line) => Number.parseInt(line, 10) > now) ?? [];
-  const places = ahead.map((line) => line.slice(line.indexOf(" ") + 1));
-  return places.length > 0 ? summarizeLines(places, 4) : undefined;
+  const { at = now, lines = [] } = report?.futureRecords ?? {};
+  const after = (time: number) => lines.filter((line) => Number.parseInt(line, 10) > time);
+  const places = after(at).map((line) => line.slice(line.indexOf(" ") + 1));
+  return after(Math.max(at, now)).length > 0 ? summarizeLines(places, 4) : undefined;
 }
 
 export interface KafkaRecordName {

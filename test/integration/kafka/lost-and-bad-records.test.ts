@@ -198,5 +198,6 @@ describe("a job with default settings", { timeout: 300_000 }, () => {
     expect(describeFutureRecords(await job.report(), Date.now())).toBe("offset 1 in partition 0 of topic future");
     await job.seek({ topic: "future", partition: 0, offset: 2, resetWatermark: true });
     await expect.poll(job.results, polling).toContain(`${start + 6_000}=2`);
+    expect(describeFutureRecords(await job.report(), Date.now())).toBeUndefined();
   });
 });

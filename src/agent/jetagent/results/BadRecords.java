@@ -8,7 +8,6 @@ import com.hazelcast.jet.JetException;
 import com.hazelcast.jet.core.Processor;
 import java.util.Collections;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
 import java.util.regex.Matcher;
@@ -92,8 +91,7 @@ final class BadRecords {
                             source.topicOfRecord(record),
                             source.partitionOfRecord(record),
                             source.offsetOfRecord(record));
-            CompletableFuture.runAsync(
-                    () -> KafkaReport.add(context, "futureRecords", "", Collections.singleton(line)));
+            KafkaReport.inBackground(() -> KafkaReport.add(context, "futureRecords", "", Collections.singleton(line)));
             context.logger()
                     .warning("The record " + name() + " has the timestamp " + timestamp + ", which is in the future.");
         }

@@ -80,8 +80,7 @@ final class KafkaProgress {
 
     private Set<String> reportIfChanged(String section, Set<String> reported, Set<String> lines) {
         if (!lines.isEmpty() && !lines.equals(reported)) {
-            lastReport = lastReport
-                    .thenRunAsync(() -> KafkaReport.replace(context, section, lines))
+            lastReport = KafkaReport.inBackground(() -> KafkaReport.replace(context, section, lines))
                     .exceptionally(failure -> {
                         hasFailed.set(true);
                         return null;

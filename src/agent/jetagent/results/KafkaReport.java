@@ -4,11 +4,17 @@ import com.hazelcast.internal.json.Json;
 import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.jet.Util;
 import com.hazelcast.jet.core.Processor;
+import com.hazelcast.map.IMap;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
@@ -20,7 +26,33 @@ final class KafkaReport {
 
     private static final int MAX_LINES = 100;
 
+    private static final int MAX_WAITING_REPORTS = 1_000;
+    /** Its thread ends when it is idle, because it can inherit references to the classes of the job that started it. */
+    private static final Executor WRITER = new ThreadPoolExecutor(
+            0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(MAX_WAITING_REPORTS), KafkaReport::newThread);
+
     private KafkaReport() {}
+
+    private static Thread newThread(Runnable task) {
+        Thread thread = new Thread(task, "jet-operator-kafka-reports");
+        thread.setDaemon(true);
+        thread.setContextClassLoader(KafkaReport.class.getClassLoader());
+        return thread;
+    }
+
+    /**
+     * Writes reports in order, without holding up the caller. A write can wait a minute for a dead member, so it must stay out
+     * of the JVM's common pool, which runs the engine's callbacks. The result fails if too many reports are waiting.
+     */
+    static CompletableFuture<Void> inBackground(Runnable report) {
+        try {
+            return CompletableFuture.runAsync(report, WRITER);
+        } catch (RejectedExecutionException full) {
+            CompletableFuture<Void> dropped = new CompletableFuture<>();
+            dropped.completeExceptionally(full);
+            return dropped;
+        }
+    }
 
     /**
      * Adds lines to a section, unless it has them, because a restart finds the same things again.
@@ -45,6 +77,10 @@ final class KafkaReport {
         });
     }
 
+    static void clear(Processor.Context context, String section) {
+        update(context, section, "", earlier -> new ArrayList<>());
+    }
+
     private static String firstWord(String line) {
         return line.split(" ", 2)[0];
     }
@@ -52,18 +88,27 @@ final class KafkaReport {
     private static void update(
             Processor.Context context, String section, String occasion, UnaryOperator<List<String>> change) {
         String key = "kafka/" + Util.idToString(context.jobId());
-        JobNotes.<String>ofCluster(context).use(map -> {
-            map.lock(key, 30, TimeUnit.SECONDS);
-            try {
-                JsonObject report = Json.parse(map.getOrDefault(key, "{}")).asObject();
-                report.set(
-                        section,
-                        toSection(occasion, change.apply(linesOf((JsonObject) report.get(section), occasion))));
-                return map.put(key, report.toString(), DAYS, TimeUnit.DAYS);
-            } finally {
-                map.unlock(key);
+        JobNotes.<String>ofCluster(context)
+                .use(map -> rewrite(map, key, text -> {
+                    JsonObject report = Json.parse(text).asObject();
+                    List<String> lines = change.apply(linesOf((JsonObject) report.get(section), occasion));
+                    return report.set(section, toSection(occasion, lines)).toString();
+                }));
+    }
+
+    /** Takes no lock, because a member that died with it would hold up the reports for which a job's start waits. */
+    static String rewrite(IMap<Object, String> map, String key, UnaryOperator<String> change) {
+        while (true) {
+            String earlier = map.get(key);
+            String text = change.apply(earlier == null ? "{}" : earlier);
+            if (earlier == null && map.putIfAbsent(key, text, DAYS, TimeUnit.DAYS) == null) {
+                return text;
             }
-        });
+            if (earlier != null && map.replace(key, earlier, text)) {
+                map.setTtl(key, DAYS, TimeUnit.DAYS);
+                return text;
+            }
+        }
     }
 
     private static List<String> linesOf(JsonObject section, String occasion) {

@@ -13,7 +13,6 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.CompletableFuture;
 import jetagent.common.Duty;
 
 /**
@@ -70,6 +69,10 @@ final class StreamKafkaP extends ProcessorPatch {
             throw unreadRequests;
         }
         this.context = context;
+        if (requests.resetsWatermarks()) {
+            // The earlier records can no longer make an event late, so they must not be blamed for a later loss.
+            KafkaReport.clear(context, "futureRecords");
+        }
         KafkaTopicIds topicIds = findTopicIds(context);
         if (context.snapshottingEnabled() && Duty.KAFKA_POSITIONS.isEnabled()) {
             KafkaSeek seek = requests.seek == null ? null : new KafkaSeek(requests.seek, source, context);
@@ -184,7 +187,7 @@ final class StreamKafkaP extends ProcessorPatch {
             List<String> ranges = positions == null ? Collections.emptyList() : positions.describeReadSinceSnapshot();
             if (badRecords != null && !ranges.isEmpty()) {
                 String execution = Util.idToString(context.executionId());
-                CompletableFuture.runAsync(() -> KafkaReport.add(context, "readSinceSnapshot", execution, ranges));
+                KafkaReport.inBackground(() -> KafkaReport.add(context, "readSinceSnapshot", execution, ranges));
             }
         } finally {
             super.close();

@@ -18,7 +18,7 @@ test("lost output of an earlier agent stays a number, so that its acknowledgment
 
 test.each([
   [999, "offset 1 in partition 0 of topic pay; offset 7 in partition 2 of topic pay"],
-  [1_000, "offset 7 in partition 2 of topic pay"],
+  [1_000, "offset 1 in partition 0 of topic pay; offset 7 in partition 2 of topic pay"],
   [2_000, undefined],
 ])("at the time %i, the records from the future are %s", (now, expected) => {
   const lines = ["1000 offset 1 in partition 0 of topic pay", "2000 offset 7 in partition 2 of topic pay"];
