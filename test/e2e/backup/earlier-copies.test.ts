@@ -67,6 +67,25 @@ test("the cluster asks, and continues from the copy that the last restore chose"
   expect(await (await connect()).differing("stock", first)).toBe(0);
 });
 
+test("it also asks if the earlier pod has not ended yet", async () => {
+  await cluster.apply({ ...spec(), deletion: { graceful: false } });
+  const finalize = (finalizers: string[]) =>
+    cluster.kubectl(
+      "patch",
+      "pod",
+      "orders-0",
+      "--type=merge",
+      `--patch=${JSON.stringify({ metadata: { finalizers } })}`,
+    );
+  await finalize(["example.com/slow-end"]);
+  await cluster.kubectl("delete", "jetcluster/orders", "pvc/orders-archive");
+  await cluster.apply(spec());
+  await cluster.waitFor("the question", ({ status }) => status?.blockedBy?.[0]?.check === "PrefixHasCopies");
+  await plugin("accept", "orders", "restore-archive");
+  await finalize([]);
+  expect(await (await connect()).differing("stock", first)).toBe(0);
+});
+
 test("the user can list the copies, and start from another one as advised", async () => {
   await recreateWithoutVolume();
   expect(await plugin("backup", "list", "orders")).toEqual(naming("backup-1", "backup-2"));

@@ -148,7 +148,8 @@ function sizeForFreshRestore(observation: Observation): number {
  * cache lags or a pod is being recreated. The status then supplies the size: `replicas` until a reconcile has noticed
  * the deletion, and the quorum base afterwards.
  */
-function lastKnownSize({ statefulSet, pods, cluster }: Observation): number {
-  const size = Math.max(statefulSet?.replicas ?? 0, sizeToKeepPods(pods));
+function lastKnownSize(observation: Observation): number {
+  const { statefulSet, cluster } = observation;
+  const size = Math.max(statefulSet?.replicas ?? 0, sizeToKeepPods(observation));
   return statefulSet && size > 0 ? size : Math.max(size, cluster.status?.replicas || cluster.status?.quorum?.base || 0);
 }

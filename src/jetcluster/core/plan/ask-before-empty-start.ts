@@ -18,8 +18,7 @@ import { type Blocker, blocked, type Step, waitOrBlocked } from "./step/step.ts"
 
 export function isNewBesideBucket(context: ClusterContext): boolean {
   const { restoreFrom, backup } = context.cluster.spec;
-  const hasPods = context.pods.length + context.earlierPods.length > 0;
-  if (restoreFrom || backup?.to === undefined || !usesArchive(context) || hasPods) return false;
+  if (restoreFrom || backup?.to === undefined || !usesArchive(context)) return false;
   // A PVC that was exported before the first backup names no copy, although the bucket has had some since.
   const recovered = recoverState(context);
   return !recovered || (recovered.ofPredecessor && !recovered.archive);

@@ -83,6 +83,7 @@ function computePodFacts(pod: Raw<V1Pod>, ordinal: number): PodFacts {
     ipFamilies: podFamilies(pod),
     ready: running && pod.status?.conditions?.find((c) => c.type === "Ready")?.status === "True",
     terminating,
+    hasOwner: Boolean(pod.metadata?.ownerReferences?.length),
     ...(terminating && { graceMillis: 1_000 * (pod.metadata?.deletionGracePeriodSeconds ?? 0) }),
     deletionDeadline: terminating ? Date.parse(String(pod.metadata?.deletionTimestamp)) : undefined,
     node: pod.status?.hostIP,

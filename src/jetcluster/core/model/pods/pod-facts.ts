@@ -12,6 +12,8 @@ export interface PodFacts {
   readonly ipFamilies?: readonly IpFamily[] | undefined;
   readonly ready: boolean;
   readonly terminating: boolean;
+  /** False if the pod is orphaned, so that it outlasts its StatefulSet. */
+  readonly hasOwner?: boolean;
   /**
    * Set in a cluster context if the pod was deleted, but its member keeps running for a save. The pod then counts as ready
    * and not as terminating, so that the ordinary stop applies.

@@ -2,18 +2,26 @@ import { maxReplicas } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import type { Observation } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";
+import type { PodFacts } from "../pods/pod-facts.ts";
+
+type ObservedPods = Pick<Observation, "cluster" | "statefulSet" | "pods">;
 
 /**
  * Returns the number of members that should exist now. If the StatefulSet was deleted without its pods, the orphaned
  * pods decide.
  */
-export function currentClusterSize({ statefulSet, pods }: Pick<Observation, "statefulSet" | "pods">): number {
-  return statefulSet?.replicas ?? sizeToKeepPods(pods);
+export function currentClusterSize(observation: ObservedPods): number {
+  return observation.statefulSet?.replicas ?? sizeToKeepPods(observation);
 }
 
-/** Returns the size of the smallest StatefulSet that keeps every pod that is not terminating. */
-export function sizeToKeepPods(pods: Observation["pods"]): number {
-  return Math.max(0, ...pods.filter((pod) => !pod.terminating).map((pod) => pod.ordinal + 1));
+/**
+ * Returns the size of the smallest StatefulSet that keeps every pod that can stay. Kubernetes deletes the pods of an earlier
+ * JetCluster only some time after it, so they must not make a new one look like a cluster that has its state.
+ */
+export function sizeToKeepPods({ cluster, statefulSet, pods }: ObservedPods): number {
+  const createdAt = Date.parse(cluster.metadata.creationTimestamp ?? "");
+  const awaitsDeletion = (pod: PodFacts) => !statefulSet && pod.hasOwner && pod.createdAt < createdAt;
+  return Math.max(0, ...pods.filter((pod) => !pod.terminating && !awaitsDeletion(pod)).map((pod) => pod.ordinal + 1));
 }
 
 /**
