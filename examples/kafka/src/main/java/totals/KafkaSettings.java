@@ -26,8 +26,7 @@ final class KafkaSettings {
         settings.setProperty("key.deserializer", StringDeserializer.class.getName());
         settings.setProperty("value.deserializer", StringDeserializer.class.getName());
         settings.setProperty("isolation.level", "read_committed");
-        // Snapshots hold only the offsets of partitions that have delivered a record. With "latest", a restart would
-        // skip the records that have reached any other partition in the meantime.
+        // The totals must include the payments from before the job's first start, which "latest" would skip.
         settings.setProperty("auto.offset.reset", "earliest");
         return settings;
     }
