@@ -5,6 +5,7 @@ import type { Session } from "../api-server-session.ts";
 import { readCluster } from "../fetch-clusters.ts";
 import { findMemberDespiteOperation, withTunnel } from "../sql/find-member.ts";
 import { readJetJob } from "./fetch-jet-jobs.ts";
+import type { KnownPosition } from "./seek-request.ts";
 
 const timeoutMillis = 5_000;
 
@@ -16,7 +17,7 @@ export async function fetchLastKnownPosition(
   session: Session,
   name: string,
   { topic, partition, offset }: Seek,
-): Promise<number | undefined> {
+): Promise<KnownPosition | undefined> {
   if (topic === undefined || partition === undefined || offset === undefined) return undefined;
   try {
     const { spec, status: { jobId } = {} } = await readJetJob(session, name);
@@ -24,7 +25,7 @@ export async function fetchLastKnownPosition(
     const member = await findMemberDespiteOperation(session, await readCluster(session, spec.cluster));
     const signal = AbortSignal.timeout(timeoutMillis);
     const report = await withTunnel(session, member, (ask) => ask((engine) => fetchKafkaReport(engine, jobId)), signal);
-    return findPosition(report, topic, partition);
+    return report?.positions && (findPosition(report, topic, partition) ?? "NotReported");
   } catch {
     return undefined;
   }

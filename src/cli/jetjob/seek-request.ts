@@ -67,8 +67,13 @@ export function describeSkip({ topic, partition, offset, lastOffset }: SkippedRa
   return `From its next start on, the job leaves out ${records} in partition ${partition} of topic ${topic}. A job that has failed starts again now.`;
 }
 
-/** @param position the last known offset of the job's next record in that partition */
-export function describeSeek({ topic, partition, offset, time, resetWatermark }: Seek, position?: number): string[] {
+/** The offset of the job's next record in a partition, or `NotReported` if the job has named only other partitions. */
+export type KnownPosition = number | "NotReported";
+
+export function describeSeek(
+  { topic, partition, offset, time, resetWatermark }: Seek,
+  position?: KnownPosition,
+): string[] {
   const watermark = resetWatermark
     ? "All stages forget their watermarks, so a window that has closed can open again, and its new result has only the events from now on."
     : "The watermarks stay, so windows and timeouts drop the events that are older. After a move forward, open windows close without the skipped events.";
@@ -84,10 +89,15 @@ export function describeSeek({ topic, partition, offset, time, resetWatermark }:
 
 const repetition = "the state counts them twice, and the sinks write them again";
 
-function describeDirection(offset: number | undefined, position: number | undefined): string[] {
+function describeDirection(offset: number | undefined, position: KnownPosition | undefined): string[] {
+  if (position === "NotReported")
+    return [
+      "Check the topic and the partition, because the job has reported positions only in others.",
+      ...describeDirection(offset, undefined),
+    ];
   if (offset === undefined || position === undefined)
     return [
-      "If that is after its position, the records in between are skipped.",
+      "If that offset or time is after its position, the records in between are skipped.",
       `If it is before, they are read again: ${repetition}.`,
     ];
   const known = `Its last known position is offset ${position}`;

@@ -47,6 +47,12 @@ test.each([
   expect(describeSeek({ topic: "pay", partition: 3, offset, token }, position).join(" ")).toContain(direction);
 });
 
+test("points out a partition that the job does not seem to read", () => {
+  expect(describeSeek({ topic: "pai", partition: 3, offset: 0, token }, "NotReported")).toContainEqual(
+    naming("Check the topic"),
+  );
+});
+
 test("asks a member for the position, and gives the general text without the permission for that", async () => {
   const labels = { "jet-operator.io/cluster": "orders" };
   const metadata = { name: "orders-0", namespace: "shop", resourceVersion: "1", labels };
