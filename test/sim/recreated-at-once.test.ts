@@ -1,4 +1,4 @@
-/** A JetCluster and its PVC are deleted without a save, and the manifest is applied again while the earlier pods still exist. */
+/** A JetCluster is deleted without a save, and its manifest is applied again. The new one must not run empty unasked. */
 
 import { expect, test } from "vitest";
 import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
@@ -9,7 +9,7 @@ import { invariants } from "./invariants/all.ts";
 import { firstSeed, isFullRun } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
 import { until } from "./until.ts";
-import { deleteWithoutTimeout, isSteady } from "./user-actions.ts";
+import { deleteStatefulSet, deleteWithoutTimeout, isStateLost, isSteady } from "./user-actions.ts";
 import { World } from "./world.ts";
 
 const bucket = { s3: { bucket: "backups" } };
@@ -17,12 +17,17 @@ const spec = { backup: { to: bucket }, deletion: { graceful: false } };
 const seeds = Array.from({ length: isFullRun ? 20 : 2 }, (_, index) => firstSeed + index);
 const cases = seeds.flatMap((seed) => [0, 1_000, 2_000, 4_000].map((pauseMillis) => ({ seed, pauseMillis })));
 
-async function deletedCluster({ seed, pauseMillis }: (typeof cases)[number]): Promise<World> {
+async function backedUpCluster(seed: number): Promise<World> {
   const world = new World({ seed, spec, faults: noFaults, invariants });
   world.startOperator();
   await until(world, isSteady);
   backupActions.startBackup().act(world);
   await until(world, ({ cluster }) => cluster?.status?.backupInBucket !== undefined);
+  return world;
+}
+
+async function deletedCluster({ seed, pauseMillis }: (typeof cases)[number]): Promise<World> {
+  const world = await backedUpCluster(seed);
   deleteWithoutTimeout().act(world);
   await until(world, ({ cluster }) => !cluster);
   world.api.delete("person", resources.persistentVolumeClaims, childNames(clusterName).archiveClaim);
@@ -42,4 +47,31 @@ test.each(cases)("follows restoreFrom, after $pauseMillis ms with seed $seed", a
   const { nonce } = world.bucket.latest!;
   world.createCluster({ ...spec, restoreFrom: bucket });
   await until(world, (now) => now.ledger?.restored?.nonce === nonce && isSteady(now));
+});
+
+// With the seed 15, both have the same creation time.
+test.each([15, ...seeds])(
+  "asks although one of the earlier pods is as new as the JetCluster, with seed %i",
+  async (seed) => {
+    const world = await backedUpCluster(seed);
+    const firstPod = () => world.api.get(resources.pods, `${clusterName}-0`)?.metadata.uid;
+    const replaced = firstPod();
+    world.api.delete("person", resources.pods, `${clusterName}-0`);
+    while ((firstPod() ?? replaced) === replaced) await world.timeline.advance(5);
+    deleteWithoutTimeout().act(world);
+    world.api.delete("person", resources.persistentVolumeClaims, childNames(clusterName).archiveClaim);
+    world.createCluster();
+    await until(world, ({ cluster }) => cluster?.status?.blockedBy?.[0]?.check === "PrefixHasCopies");
+  },
+);
+
+test.each(seeds)("keeps the loss that its PVC shows, although the ledger is lost too, with seed %i", async (seed) => {
+  const world = await backedUpCluster(seed);
+  deleteWithoutTimeout().act(world);
+  await world.timeline.advance(60_000);
+  world.createCluster();
+  await until(world, (now) => isStateLost(now) && now.cluster?.status?.clusterId !== undefined);
+  deleteStatefulSet("Orphan").act(world);
+  await world.timeline.advance(200_000);
+  expect([isStateLost(world), world.violation]).toEqual([true, undefined]);
 });

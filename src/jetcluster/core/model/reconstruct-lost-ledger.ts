@@ -82,7 +82,7 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     quorumBase: Math.max(size, base ?? 0, freshSize > 0 ? 0 : (newest?.quorumBase ?? 0)),
     epoch: newest?.epoch ?? 0,
     version: newest?.version ?? status?.version ?? observation.engine.version,
-    clusterId: keepsStateOnMemberVolumes(observation) ? undefined : (status?.clusterId ?? newest?.clusterId),
+    clusterId: lastClusterId(newest, observation),
     defaultResources: newest?.defaultResources,
     unsaved: newest?.unsaved,
     loss: newest?.loss,
@@ -98,6 +98,13 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     waiting: newest?.waiting ?? [],
     vanished: vanishedJobsInStatus(observation),
   };
+}
+
+/** A stamp with a copy but no cluster ID shows a total loss. The status then has the ID of the empty members, which would hide it. */
+function lastClusterId(stamp: ClaimRecord | undefined, observation: Observation): string | undefined {
+  const { metadata, status } = observation.cluster;
+  const showsLoss = stamp?.uid === metadata.uid && stamp.archive && !stamp.stopped && stamp.clusterId === undefined;
+  return showsLoss || keepsStateOnMemberVolumes(observation) ? undefined : (status?.clusterId ?? stamp?.clusterId);
 }
 
 /** The ledger can be rebuilt before the status has turned these into jobs that are yet to be checked. */

@@ -2,7 +2,6 @@ import { maxReplicas } from "../../../../api/common/validation-limits.ts";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import type { Observation } from "../observation.ts";
 import { observedLedger } from "../observed-ledger.ts";
-import type { PodFacts } from "../pods/pod-facts.ts";
 
 type ObservedPods = Pick<Observation, "cluster" | "statefulSet" | "pods">;
 
@@ -20,8 +19,9 @@ export function currentClusterSize(observation: ObservedPods): number {
  */
 export function sizeToKeepPods({ cluster, statefulSet, pods }: ObservedPods): number {
   const createdAt = Date.parse(cluster.metadata.creationTimestamp ?? "");
-  const awaitsDeletion = (pod: PodFacts) => !statefulSet && pod.hasOwner && pod.createdAt < createdAt;
-  return Math.max(0, ...pods.filter((pod) => !pod.terminating && !awaitsDeletion(pod)).map((pod) => pod.ordinal + 1));
+  const hasEarlierOwner = !statefulSet && pods.some((pod) => pod.hasOwner && pod.createdAt < createdAt);
+  const staying = pods.filter((pod) => !pod.terminating && !(hasEarlierOwner && pod.hasOwner));
+  return Math.max(0, ...staying.map((pod) => pod.ordinal + 1));
 }
 
 /**
