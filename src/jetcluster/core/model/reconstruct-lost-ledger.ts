@@ -103,7 +103,7 @@ export function recoverState(observation: Observation): RecoveredState | undefin
 /** A stamp with a copy but no cluster ID shows a total loss. The status then has the ID of the empty members, which would hide it. */
 function lastClusterId(stamp: ClaimRecord | undefined, observation: Observation): string | undefined {
   const { metadata, status } = observation.cluster;
-  const showsLoss = stamp?.uid === metadata.uid && stamp.archive && !stamp.stopped && stamp.clusterId === undefined;
+  const showsLoss = stamp?.archive && stamp.uid === metadata.uid && !stamp.stopped && stamp.clusterId === undefined;
   return showsLoss || keepsStateOnMemberVolumes(observation) ? undefined : (status?.clusterId ?? stamp?.clusterId);
 }
 
