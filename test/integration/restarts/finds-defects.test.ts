@@ -2,10 +2,10 @@
 
 import * as fc from "fast-check";
 import { afterAll, expect, onTestFinished, test } from "vitest";
-import type { Case } from "../../restarts/cases.ts";
+import { aggregates, type Case } from "../../restarts/cases.ts";
 import { cases } from "../../restarts/generate.ts";
 import { startRig } from "../../restarts/rig.ts";
-import { runCase } from "../../restarts/run-case.ts";
+import { runCase, withoutRestarts } from "../../restarts/run-case.ts";
 import { startLocalKafka } from "../kafka/local-kafka.ts";
 
 const version = "5.7.0";
@@ -71,6 +71,28 @@ test.each(defects)("generated jobs find $defect", async ({ duty, isCandidate }) 
   console.log(`Case ${generated.indexOf(found!) + 1} fails without ${duty}.`);
   await setDuty(true);
   expect(await runCase(rig, found!)).toEqual({ warnings: [], differences: [] });
+});
+
+/** Even without a restart, the engine's sliding windows omit a sum of zero, and keep a key after a rounding error. */
+const isSum = (aggregate: string) => /^(sum|filteredCount$)/.test(aggregate);
+
+test.each(aggregates)("without a restart, the agent's windows with %s equal the engine's own", async (aggregate) => {
+  const setPatch = async (isOn: boolean) => void (await rig.send({ do: "setDuty", duty: "patchWindows", isOn }));
+  onTestFinished(() => setPatch(true));
+  const windows = generated.filter(
+    ({ job: { source, stage } }) =>
+      source === "timestamped" &&
+      (stage.kind === "session" || (stage.kind === "sliding" && !isSum(aggregate))) &&
+      stage.aggregate === aggregate &&
+      stage.variant !== "cascade",
+  );
+  expect(windows).not.toEqual([]);
+  for (const testCase of windows.slice(0, 6).map(withoutRestarts)) {
+    await setPatch(true);
+    const { differences } = await runCase(rig, testCase, 15_000);
+    await setPatch(false);
+    expect((await runCase(rig, testCase, 15_000)).differences).toEqual(differences);
+  }
 });
 
 /** The wait for results is long, so that a busy machine cannot pass for a defect. */
