@@ -79,6 +79,13 @@ function standingOf(
   return followsStop && source.savedAt >= newest.savedAt ? "successor" : "stranger";
 }
 
+/** Whether the bucket has nothing as new as a copy that was uploaded earlier. A successor's state must stay the newest. */
+export function hasLostCopy(bucket: readonly Copy[], source: Copy): boolean {
+  return !bucket
+    .filter(({ state, marks }) => (state === "complete" || state === "unreadable") && !marks.includes("abandoned"))
+    .some(({ nonce, savedAt }) => nonce === source.nonce || savedAt >= source.savedAt);
+}
+
 export interface UploadReview<C> {
   /** What a recovery would return without a question. */
   readonly latest: C | undefined;

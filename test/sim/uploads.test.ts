@@ -5,6 +5,7 @@ import { findCondition } from "../../src/api/common/condition-and-blocker-entrie
 import { noSchedule } from "../../src/api/common/cron-schedule-schema.ts";
 import { annotation, childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { describeBucketBehind } from "../../src/cli/backup/describe-bucket-behind.ts";
+import { done } from "../../src/jetcluster/core/plan/step/step.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { naming } from "../naming.ts";
 import { archiveActions } from "./archive-user-actions.ts";
@@ -125,6 +126,86 @@ test("the start after a restore by name records that choice on the volume", asyn
   await until(world, ({ archivePods }) => archivePods.programs.some(({ task }) => task.kind === "restore"));
   const job = world.api.get(resources.jobs, childNames(clusterName).archiveJob);
   expect(JSON.stringify(job?.spec)).toContain(`--mark=chosen-by-${world.cluster?.metadata.uid}-at-`);
+});
+
+describe("a day after its last upload", () => {
+  async function uploadedStop(options: Partial<WorldOptions> = {}) {
+    const world = await backedUpCluster(options);
+    edit({ suspend: true }).act(world);
+    await until(world, (now) => isStopped(now) && now.bucket.stops.length > 0 && backedUp(now)?.status === "True");
+    await world.timeline.advance(25 * hourMillis - 120_000);
+    return world;
+  }
+  const isChecked = (world: World) => world.ledger?.bucketCheckedAt !== undefined && !isUploading(world);
+  const conditionsOf = ({ cluster }: World) =>
+    JSON.stringify(cluster?.status?.conditions?.filter(({ type }) => type !== "Reconciling"));
+
+  test("a stopped cluster uploads the copy that a lifecycle rule has deleted, and raises no alarm", async () => {
+    const world = await uploadedStop();
+    const seen = new Set<string>();
+    world.bucket.empty();
+    await until(world, (now) => seen.add(conditionsOf(now)) && now.bucket.latest !== undefined && isChecked(now));
+    for (let step = 0; step < 600; step++) {
+      await world.timeline.advance(500);
+      seen.add(conditionsOf(world));
+      expect(isUploading(world)).toBe(false);
+    }
+    expect([world.bucket.latest?.nonce, seen.size]).toEqual([world.ledger!.archive!.nonce, 1]);
+  });
+
+  test("the invariant detects an operator that does not check the bucket", async () => {
+    const plan: WorldOptions["plan"] = (real) => (observation) => {
+      const step = real(observation);
+      const isCheck =
+        step.kind === "effect" && step.effect.kind === "CreateArchiveJob" && step.effect.task.upload?.isCheck;
+      return isCheck ? done : step;
+    };
+    const world = await uploadedStop({ plan });
+    world.bucket.empty();
+    await world.timeline.advance(26 * hourMillis);
+    // Only a new status is checked.
+    edit({ replicas: 5 }).act(world);
+    await world.timeline.advance(60_000);
+    expect(world.violation?.invariant).toBe("bucketIsCurrentOrReported");
+  });
+
+  test("BackedUp is False while the bucket cannot be read", async () => {
+    const world = await uploadedStop();
+    world.bucket.refuses = true;
+    await until(world, (now) => backedUp(now)?.status === "False");
+    expect(backedUp(world)?.message).toContain("Access Denied");
+    world.bucket.refuses = false;
+    await until(world, (now) => backedUp(now)?.status === "True");
+  });
+
+  test.each(["at once", "after a failure"])("a successor's copy is reported %s, and stays undisputed", async (when) => {
+    const world = await uploadedStop();
+    world.bucket.empty();
+    const { nonce } = world.bucket.fill("5.7.0", [], world.timeline.now);
+    world.bucket.refuses = when === "after a failure";
+    await until(world, (now) => backedUp(now)?.status === "False");
+    world.bucket.refuses = false;
+    await until(world, (now) => backedUp(now)?.reason === "PrefixShared");
+    expect(world.bucket.catalog).toMatchObject([{ nonce, marks: [] }]);
+  });
+
+  test("a start does not wait for the check", async () => {
+    const world = await uploadedStop();
+    world.bucket.empty();
+    world.bucket.uploadMillis = hourMillis;
+    await until(world, isUploading);
+    await start(world);
+  });
+
+  test("a running cluster without a schedule uploads its backup again, and stays Ready", async () => {
+    const spec = { backup: { schedule: noSchedule, to: { s3: { bucket: "backups" } } } };
+    const world = await backedUpCluster({ spec });
+    const seen = new Set<string | undefined>();
+    world.bucket.empty();
+    await world.timeline.advance(25 * hourMillis - 120_000);
+    await until(world, (now) => seen.add(findCondition(now.cluster!, "Ready")?.status) && isChecked(now));
+    expect([world.bucket.latest?.nonce, ...seen]).toEqual([world.ledger!.archive!.nonce, "True"]);
+  });
 });
 
 describe("after a second backup with unwanted entries", () => {

@@ -62,6 +62,8 @@ export interface CatchUpTask extends Common {
   readonly nonce: string;
   /** The period whose state a restore has discarded, in milliseconds since the epoch. */
   readonly abandoned: { readonly after: number; readonly until: number } | undefined;
+  /** The copy was uploaded before. It is uploaded again only if the bucket has nothing as new. */
+  readonly isCheck: boolean;
   /** Applies only to the archives of stops. */
   readonly retention: Retention;
   readonly incompleteMaps: readonly IncompleteMap[];
@@ -93,7 +95,7 @@ export type StorageTask =
 export const storageUsage = `Usage: archive upload s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--keep N] [--keep-days N]
        archive download s3://BUCKET/PREFIX --directory DIRECTORY [--name NAME] [--owner NAMESPACE/NAME] [--allow-empty]
        archive catch-up s3://BUCKET/PREFIX --directory DIRECTORY --owner NAMESPACE/NAME --uid UID --nonce NONCE
-                        [--abandoned TIME/TIME] [--keep N]
+                        [--abandoned TIME/TIME] [--keep N] [--check]
        archive search [s3://BUCKET/PREFIX] --directory DIRECTORY --owner NAMESPACE/NAME --noted NONCE --before TIME [--cluster-id ID]
        archive search-newer [s3://BUCKET/PREFIX] --directory DIRECTORY --owner NAMESPACE/NAME [--noted NONCE --newer-than TIME]
                             [--writer UID]... [--after TIME] [--cluster-id ID]
@@ -131,6 +133,7 @@ For Azure Blob Storage, the URL is azure://ACCOUNT/CONTAINER/PREFIX, and the cre
 AZURE_STORAGE_SAS_TOKEN.
 
 catch-up uploads one copy, and marks those of the abandoned period so that a download needs their names. It deletes no backup.
+With --check, it uploads the copy only if the bucket has nothing as new.
 A search puts an intact copy on the volume: the noted one, or else the engine cluster's newest backup before the time.
 search-newer does so with the newest good copy that one of the writers began after both times, and names those that it skips.
 A download is verified on the volume. A generation without manifest.json is an upload that did not finish.
@@ -277,14 +280,28 @@ const storageCommands: CommandTable<StorageTask> = {
         owner: ownerFlag,
         uid: textFlag,
         nonce: nonceFlag,
+        check: booleanFlag,
         abandoned: parsedFlag(parsePeriod, "must have the form TIME/TIME").exactOptional(),
         keep: integerFlag(1, 99_999).exactOptional(),
         pinned: protectedGenerationFlags.pinned,
         "created-at": timeFlag.exactOptional(),
         "incomplete-map": incompleteMapFlag,
       },
-      toTask: ({ directory, owner, uid, createdAt, nonce, abandoned, keep, pinned, incompleteMap, ...values }) => ({
+      toTask: ({
+        directory,
+        owner,
+        uid,
+        createdAt,
+        nonce,
+        abandoned,
+        keep,
+        pinned,
+        incompleteMap,
+        check,
+        ...values
+      }) => ({
         kind: "catch-up",
+        isCheck: check,
         createdAt,
         ...toCommon(values),
         ...{ directory, owner, uid, nonce, abandoned, incompleteMaps: incompleteMap },

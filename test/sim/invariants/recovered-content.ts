@@ -117,6 +117,9 @@ const recoveryReturnsNewestContent: Invariant = {
   },
 };
 
+/** The manual promises to notice within this time that a copy was deleted from outside. */
+const bucketCheckMillis = 25.25 * 3_600_000;
+
 const bucketIsCurrentOrReported: Invariant = {
   name: "bucketIsCurrentOrReported",
   message:
@@ -128,6 +131,7 @@ const bucketIsCurrentOrReported: Invariant = {
     followCopies(world, cluster);
     const { status } = findCondition(cluster, "BackedUp") ?? {};
     if (!cluster.spec.backup?.to || status !== "True") return undefined;
+    if (world.timeline.now < world.bucket.emptiedAt + bucketCheckMillis) return undefined;
     const { rival } = choose(world.bucket.catalog, { kind: "recovery" });
     if (rival && !world.backupTruth.wasImported) return `a recovery asks about ${rival.nonce}`;
     const { archive, lastRestore } = cluster.status ?? {};

@@ -2,7 +2,7 @@ import type { IncompleteMap } from "../../../src/api/jetcluster/incomplete-map-s
 import type { CatchUpTask, StorageTask } from "../../../src/archive/object-storage/arguments.ts";
 import { belongsTo, lineageOf, type Mark } from "../../../src/copies/catalog.ts";
 import { choose } from "../../../src/copies/choose.ts";
-import { planCatchUp, reviewUpload, type Uploader } from "../../../src/copies/mark-uploads.ts";
+import { hasLostCopy, planCatchUp, reviewUpload, type Uploader } from "../../../src/copies/mark-uploads.ts";
 import { prune, type Retention } from "../../../src/copies/prune.ts";
 import { clusterName } from "../stored-cluster.ts";
 import { namespace } from "./api-server.ts";
@@ -19,6 +19,9 @@ export const copiedAt = ({ manifest }: StoredGeneration) =>
 
 const newestFirst = (a: StoredGeneration, b: StoredGeneration) => copiedAt(b) - copiedAt(a);
 
+const locationIn = ({ number, nonce, manifest }: StoredGeneration) =>
+  `s3://backups/${namespace}/${clusterName}${manifest?.live ? "" : "/_stops"}/generation-${number}-${nonce}`;
+
 /** One prefix in object storage. It outlives the namespace. */
 export class Bucket {
   refuses = false;
@@ -33,6 +36,9 @@ export class Bucket {
   /** How long the transfer for a stop or a restore takes. */
   uploadMillis = 4_000;
 
+  /** When something other than the operator last deleted copies. */
+  emptiedAt = Number.NEGATIVE_INFINITY;
+
   readonly now: () => number;
 
   constructor(now: () => number) {
@@ -44,6 +50,14 @@ export class Bucket {
       const copy = toCopy(each, "bucket", each.manifest?.live ? "backup" : "archive");
       return { ...copy, marks: [...copy.marks.filter((mark) => mark === "default"), ...this.#marksOf(each)] };
     });
+  }
+
+  /** As a lifecycle rule does. */
+  empty(): void {
+    this.backups = [];
+    this.stops = [];
+    this.marks.clear();
+    this.emptiedAt = this.now();
   }
 
   #marksOf({ nonce }: { readonly nonce: string }): readonly Mark[] {
@@ -73,10 +87,8 @@ export class Bucket {
     return this.catalog;
   }
 
-  locationOf({ number, nonce, manifest }: StoredGeneration): string | undefined {
-    const isStored = this.copies.some((each) => each.nonce === nonce);
-    const folder = `s3://backups/${namespace}/${clusterName}${manifest?.live ? "" : "/_stops"}`;
-    return isStored ? `${folder}/generation-${number}-${nonce}` : undefined;
+  locationOf(copy: StoredGeneration): string | undefined {
+    return this.copies.some(({ nonce }) => nonce === copy.nonce) ? locationIn(copy) : undefined;
   }
 
   /** An upload takes no time, because it counts only once its manifest has arrived. */
@@ -118,6 +130,11 @@ export class Bucket {
     const lineage = lineageOf(volume.catalog, { uid, noted: nonce }, volume.lineage);
     const inherited = volume.catalog.filter((each) => belongsTo(lineage, each)).map((each) => each.nonce);
     const uploader = { uid, createdAt, inherited, restoredAt: task.abandoned?.until, now: this.now() };
+    if (task.isCheck && !hasLostCopy(this.list(), source)) {
+      const otherWriter = reviewUpload(this.catalog, nonce, uploader).rival?.writer;
+      const location = locationIn(source.stored);
+      return { ...successResult(source.stored), location, latest: this.describeLatest(), otherWriter };
+    }
     const { marks, cleared, added } = planCatchUp(this.list(), source, uploader);
     for (let left = this.uploadMillis; left > 0; left -= 1_000) await step("uploads", 1_000);
     const copy = source.stored;

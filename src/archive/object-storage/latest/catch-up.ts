@@ -1,7 +1,7 @@
 /** Implements `archive catch-up`, which makes the bucket return the copy that a stop has saved or a restore has chosen. */
 
 import { belongsTo } from "../../../copies/catalog.ts";
-import { planCatchUp } from "../../../copies/mark-uploads.ts";
+import { hasLostCopy, planCatchUp, reviewUpload, type UploadReview } from "../../../copies/mark-uploads.ts";
 import { ArchiveError } from "../../format/errors.ts";
 import { buildJobResult } from "../../job/build-job-result.ts";
 import { listVolume, updateLineage } from "../../volume/volume-catalog.ts";
@@ -9,7 +9,7 @@ import { checkVolume } from "../../volume/volume-ownership.ts";
 import type { CatchUpTask } from "../arguments.ts";
 import type { Storage } from "../bucket-generations-and-owner.ts";
 import { noteFields } from "../describe-copies.ts";
-import { pruneBucket, settleUpload, tryCleanup, upload } from "../upload.ts";
+import { pruneBucket, settleUpload, tryCleanup, type Uploaded, upload } from "../upload.ts";
 import { withdrawMark, writeMarks } from "./mark-objects.ts";
 import { type BucketCopy, incompleteMark, listBucketCopies, locationOf, stopsOf } from "./stops-and-marks.ts";
 
@@ -23,7 +23,9 @@ export async function catchUp(storage: Storage, task: CatchUpTask, signal: Abort
   await checkVolume(directory, owner);
   const volume = await listVolume(directory);
   const copy = volume.find((each) => each.nonce === nonce && each.content.kind === "complete");
-  if (!copy) throw new ArchiveError(directory, `has no complete copy with the nonce ${nonce}`);
+  if (copy?.content.kind !== "complete")
+    throw new ArchiveError(directory, `has no complete copy with the nonce ${nonce}`);
+  const { manifest, digest } = copy.content;
   const lineage = await updateLineage({ directory, uid, noted: nonce });
   const uploader = {
     uid,
@@ -31,25 +33,34 @@ export async function catchUp(storage: Storage, task: CatchUpTask, signal: Abort
     inherited: volume.filter((each) => belongsTo(lineage, each)).map((each) => each.nonce),
   };
   const before = await listBucketCopies(storage, signal);
-  const plan = planCatchUp(before, copy, { ...uploader, restoredAt: task.abandoned?.until, now: Date.now() });
   const folder = copy.kind === "archive" ? stopsOf(storage) : storage;
-  const marks = { ...incompleteMark(task.incompleteMaps), ...Object.fromEntries(plan.marks.map((mark) => [mark, ""])) };
-  const uploaded = await upload(storage, owner, copy, signal, { folder, marks });
-  for (const mark of plan.cleared) await withdrawMark(storage, copy, mark, signal);
-  for (const each of plan.added) await writeMarks(storage, each.copy, { [each.mark]: "" }, signal);
-  const { copies, latest, rival } = await settleUpload(storage, nonce, uploader, signal);
-  const notRemoved = await tryCleanup(async () => {
-    const removal = copy.kind === "archive" ? await pruneBucket(copies, nonce, retention, signal) : undefined;
-    if (removal?.problem) throw removal.problem;
-  });
-  return {
-    ...buildJobResult({ ...copy, ...uploaded }, startedAt),
+  const report = ({ latest, rival }: UploadReview<BucketCopy>, notRemoved?: Error, uploaded?: Uploaded) => ({
+    ...buildJobResult({ ...copy, manifest, digest, ...uploaded }, startedAt),
     // The ledger has the jobs already, and the termination message needs the room.
     names: [],
     location: locationOf(folder, copy),
     ...(latest && { latest: timeAndLocation(latest) }),
     ...noteFields(rival, notRemoved),
-  };
+  });
+  if (task.isCheck && !hasLostCopy(before, copy)) return report(requireReadable(reviewUpload(before, nonce, uploader)));
+  const plan = planCatchUp(before, copy, { ...uploader, restoredAt: task.abandoned?.until, now: Date.now() });
+  const marks = { ...incompleteMark(task.incompleteMaps), ...Object.fromEntries(plan.marks.map((mark) => [mark, ""])) };
+  const uploaded = await upload(storage, owner, copy, signal, { folder, marks });
+  for (const mark of plan.cleared) await withdrawMark(storage, copy, mark, signal);
+  for (const each of plan.added) await writeMarks(storage, each.copy, { [each.mark]: "" }, signal);
+  const { copies, ...review } = await settleUpload(storage, nonce, uploader, signal);
+  const notRemoved = await tryCleanup(async () => {
+    const removal = copy.kind === "archive" ? await pruneBucket(copies, nonce, retention, signal) : undefined;
+    if (removal?.problem) throw removal.problem;
+  });
+  return report(review, notRemoved, uploaded);
+}
+
+/** @throws ArchiveError if no copy can be read, as in cold storage */
+function requireReadable(review: UploadReview<BucketCopy>): UploadReview<BucketCopy> {
+  const { latest, rival } = review;
+  if (!latest && rival?.content.kind === "unreadable") throw rival.content.error;
+  return review;
 }
 
 export function timeAndLocation(copy: BucketCopy) {

@@ -116,6 +116,8 @@ export const ledgerSchema = z.object({
   /** The copy that a recovery from the bucket alone would return. */
   inBucket: inBucketSchema.optional(),
   uploadDue: uploadDueSchema.optional(),
+  /** When the last check of the bucket succeeded. See `dueCheck`. */
+  bucketCheckedAt: z.string().optional(),
   /**
    * The engine version for which the user has accepted resubmitting jobs. It is kept until that version has started, so
    * that neither another acceptance nor a spec edit can revoke it while no member runs.

@@ -33,7 +33,7 @@ const claimRecordSchema = z.object({
   mapRestores: ledgerSchema.shape.mapRestores,
   jobsOnHold: ledgerSchema.shape.jobsOnHold,
   /** `archive` shows neither whether the user has discarded the newer copies, nor whether the bucket has marked them. */
-  uploadDue: uploadDueSchema.omit({ failure: true }).optional(),
+  uploadDue: uploadDueSchema.omit({ failure: true, isCheck: true }).optional(),
   /** Only recorded while the bucket passes over the last good copy, whose location would otherwise suggest the opposite. */
   inBucket: ledgerSchema.shape.inBucket,
   /** Only later copies in the bucket may replace `archive`. Without it, as in the stamps of 0.4.0, none may. */
@@ -74,14 +74,14 @@ export function toClaimRecord(ledger: Ledger, clusterName: string): ClaimRecord 
     ...(ledger.splits && { splits: ledger.splits }),
     ...(ledger.mapRestores && { mapRestores: ledger.mapRestores }),
     ...(ledger.jobsOnHold && { jobsOnHold: ledger.jobsOnHold }),
-    ...(ledger.uploadDue && { uploadDue: withoutFailure(ledger.uploadDue) }),
+    ...(ledger.uploadDue && !ledger.uploadDue.isCheck && { uploadDue: withoutFailure(ledger.uploadDue) }),
     ...(isPassedOver(ledger) && { inBucket: ledger.inBucket }),
     ...(suspended.length > 0 && { suspended: [...suspended] }),
     ...(waiting.length > 0 && { waiting }),
   });
 }
 
-const withoutFailure = ({ failure: _, ...due }: UploadDue) => due;
+const withoutFailure = ({ failure: _, isCheck: __, ...due }: UploadDue) => due;
 
 /** True from the write that scales the cluster to zero until the first job resumes from the restored state. */
 function isOnlyInArchive({ stopped, operation }: Ledger): boolean {

@@ -23,6 +23,8 @@ export const uploadDueSchema = z.object({
    * since, so the upload is only reported.
    */
   adopted: z.literal(true).optional(),
+  /** The copy was uploaded before, and only the daily check of the bucket has failed. */
+  isCheck: z.literal(true).optional(),
   /** The last attempt, and the generation of the spec for which it failed. */
   failure: z.object({ at: z.string(), says: z.string(), generation: z.int().optional() }).optional(),
 });

@@ -109,6 +109,7 @@ export interface ArchiveTask {
     readonly nonce: string;
     readonly incompleteMaps: readonly IncompleteMap[];
     readonly prunes: boolean;
+    readonly isCheck: boolean;
   };
 }
 
@@ -208,7 +209,7 @@ function migrateStep(context: DesiredContext, task: ArchiveTask, source: SourceC
 
 function uploadStep(
   context: DesiredContext,
-  { nonce, abandoned, incompleteMaps, prunes }: NonNullable<ArchiveTask["upload"]>,
+  { nonce, abandoned, incompleteMaps, prunes, isCheck }: NonNullable<ArchiveTask["upload"]>,
 ): ArchiveStep {
   const { metadata, spec } = context.cluster;
   const step = bucketStep(context, "catch-up", {
@@ -219,7 +220,7 @@ function uploadStep(
     keep: prunes ? String(spec.losslessRestart.archive.keep) : undefined,
   });
   const args = [...step.args, ...pinArguments(context), ...incompleteMapArguments(incompleteMaps)];
-  return { ...step, args, givesWay: true };
+  return { ...step, args: isCheck ? [...args, "--check"] : args, givesWay: true };
 }
 
 function bucketStep(

@@ -2,6 +2,7 @@
 
 import type { IncompleteMap } from "../../../../api/jetcluster/incomplete-map-schema.ts";
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import { type Archive, archiveKind } from "../../ledger/archive-record-schema.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
@@ -20,15 +21,36 @@ export function isMissingFromBucket(cluster: ClusterContext["cluster"], { locati
   return cluster.spec.backup?.to !== undefined && (location === undefined || !isInCurrentBucket(cluster, location));
 }
 
+function copyForBucket(context: ClusterAndLedger): Archive | undefined {
+  const copy = lastGoodCopy(context.ledger);
+  if (!context.cluster.spec.backup?.to || !usesArchive(context) || !copy) return undefined;
+  return copy.doubtful || copy.lacks || copy.unreadable !== undefined ? undefined : copy;
+}
+
 export function dueUpload(context: ClusterAndLedger): DueUpload | undefined {
   const { ledger, cluster } = context;
-  const copy = lastGoodCopy(ledger);
-  if (!cluster.spec.backup?.to || !usesArchive(context) || !copy) return undefined;
-  if (copy.doubtful || copy.lacks || copy.unreadable !== undefined) return undefined;
+  const copy = copyForBucket(context);
+  if (!copy) return undefined;
   if (ledger?.uploadDue) return { ...ledger.uploadDue, copy };
   return isMissingFromBucket(cluster, copy) && !isFromOtherCluster(cluster, copy)
     ? { since: copy.at, copy }
     : undefined;
+}
+
+/** The extra hour lets a daily backup make the check unnecessary. */
+const checkIntervalMillis: Millis = 25 * 3_600_000;
+
+/**
+ * A lifecycle rule or a person can delete a copy, which nothing else would notice while the cluster is stopped or has no
+ * schedule. A prefix with a second writer is reported already, and a check could only take it from that writer.
+ */
+export function dueCheck(context: ClusterContext): DueUpload | undefined {
+  const { ledger, cluster, now } = context;
+  const copy = copyForBucket(context);
+  if (!copy || isMissingFromBucket(cluster, copy) || ledger?.inBucket?.otherWriter !== undefined) return undefined;
+  const times = [copy.at, cluster.metadata.creationTimestamp, ledger?.bucketCheckedAt];
+  if (times.some((time = "") => Math.abs(now - Date.parse(time)) < checkIntervalMillis)) return undefined;
+  return { since: ledger?.bucketCheckedAt ?? copy.at, isCheck: true, copy };
 }
 
 /** In this cluster's prefix, a downloaded copy would look like the work of a second writer, and hold back the next stop's archive. */

@@ -47,7 +47,7 @@ export function adoptLedger(context: LedgerContext): Step | undefined {
   const { uid } = context.cluster.metadata;
   if (context.ledger.uid === uid || !usesArchive(context)) return undefined;
   const { search: _, skippedCopies: __, uploadDue, ...old } = withNextEpoch(context.ledger);
-  const since = (uploadDue ?? dueUpload(context))?.since;
+  const due = uploadDue ?? dueUpload(context);
   const inherited = {
     passedOverUntil: searchCutoff(old),
     uids: [old.uid, ...(old.inherited?.uids ?? [])],
@@ -56,7 +56,7 @@ export function adoptLedger(context: LedgerContext): Step | undefined {
     ...old,
     uid,
     inherited,
-    ...(since !== undefined && { uploadDue: { since, adopted: true as const } }),
+    ...(due && !due.isCheck && { uploadDue: { since: due.since, adopted: true as const } }),
   };
   return planEffect(context, { kind: "WriteLedger", ledger }, "taking over the record of an earlier JetCluster");
 }

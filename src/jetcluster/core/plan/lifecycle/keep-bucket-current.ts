@@ -1,6 +1,6 @@
 /**
- * A Job makes the bucket return the copy that the ledger would restore, whenever the two differ. It runs only while nothing
- * else needs the volume, and gives way at once when something does. Only a deletion waits for it.
+ * A Job makes the bucket return the copy that the ledger would restore, whenever the two differ, and checks that daily. It
+ * runs only while nothing else needs the volume, and gives way at once when something does. Only a deletion waits for it.
  */
 
 import { contentHash } from "../../../../lib/hash.ts";
@@ -14,7 +14,13 @@ import { reportsMissingSecretOrConfigMap } from "../../messages/kubernetes-error
 import { isInCurrentBucket } from "../../messages/lost-volume-advice.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { currentMapRestores } from "../../model/archive/current-map-restores.ts";
-import { type DueUpload, dueUpload, toIncompleteMap } from "../../model/archive/due-upload.ts";
+import {
+  type DueUpload,
+  dueCheck,
+  dueUpload,
+  isMissingFromBucket,
+  toIncompleteMap,
+} from "../../model/archive/due-upload.ts";
 import { type ArchiveAttempt, findArchiveJob, isImageCheck, isUpload } from "../../model/archive/find-archive-job.ts";
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
 import { currentRestoreRequest, isCopyChosen } from "../../model/archive/restore-request-annotation.ts";
@@ -29,10 +35,12 @@ import { passes } from "../checks/gates.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor } from "../step/step.ts";
 
+const nextUpload = (context: ClusterContext) => dueUpload(context) ?? dueCheck(context);
+
 /** Records how an upload has ended, and removes its Job, because even a pod that cannot start holds the volume. */
 export function trackUpload(context: LedgerContext): Step | undefined {
   if (!isUpload(context.archive?.work)) return undefined;
-  const due = dueUpload(context);
+  const due = nextUpload(context);
   const work = due && findArchiveJob(context, uploadTask(context, due));
   if (!due || !work) return deleteArchiveJob(context, "deleting the Job that updated the bucket");
   if (work.result) return recordUpload(context, due, work.result);
@@ -65,7 +73,7 @@ export function uploadWhileStopped(context: LedgerContext): Step | undefined {
 }
 
 export function startUpload(context: LedgerContext): Step | undefined {
-  const due = dueUpload(context);
+  const due = nextUpload(context);
   const work = context.archive?.work;
   if (!due || isUpload(work) || isImageCheck(work) || !mayStart(context, due)) return undefined;
   if (isPausing(context, due)) return undefined;
@@ -80,7 +88,7 @@ export function startUpload(context: LedgerContext): Step | undefined {
 export function deletionAwaitsUpload(context: ClusterContext): boolean {
   const { cluster, ledger, now, deleting } = context;
   const { graceful, timeoutSeconds = Number.POSITIVE_INFINITY } = cluster.spec.deletion;
-  const due = dueUpload(context);
+  const due = nextUpload(context);
   if (!deleting || !due || !ledger?.stopped || !graceful) return false;
   const since = Math.max(Date.parse(cluster.metadata.deletionTimestamp ?? ""), Date.parse(ledger.stopped.at));
   return now - since <= timeoutSeconds * 1_000 && mayStart(context, due);
@@ -128,7 +136,10 @@ function isPausing({ now, cluster, deleting }: ClusterContext, { since, failure 
   return failure.generation === cluster.metadata.generation && Math.abs(now - failedAt) <= pause;
 }
 
-function uploadTask(context: ClusterContext, { copy, since, abandoned, failure }: DueUpload): ArchiveAttempt {
+function uploadTask(context: ClusterContext, due: DueUpload): ArchiveAttempt {
+  const { copy, since, abandoned, failure } = due;
+  // The spec may name another bucket since the check has failed.
+  const isCheck = due.isCheck === true && !isMissingFromBucket(context.cluster, copy);
   const incompleteMaps = currentMapRestores(context)
     .filter((record) => affectsCopy(record, copy.at))
     .map(toIncompleteMap);
@@ -136,7 +147,7 @@ function uploadTask(context: ClusterContext, { copy, since, abandoned, failure }
     kind: "upload",
     size: 0,
     nonce: contentHash([copy.nonce, since, failure?.at ?? "", context.cluster.spec.backup?.to ?? {}]),
-    upload: { nonce: copy.nonce, abandoned, incompleteMaps, prunes: copy.at !== abandoned?.after },
+    upload: { nonce: copy.nonce, abandoned, incompleteMaps, isCheck, prunes: !isCheck && copy.at !== abandoned?.after },
   };
 }
 
@@ -160,15 +171,18 @@ function recordFailure(context: LedgerContext, { copy, ...due }: DueUpload, prob
   return planEffect(context, { kind: "WriteLedger", ledger }, message, "BackupFailed");
 }
 
-function recordUpload(context: LedgerContext, { copy }: DueUpload, result: ArchiveResult): Step {
+function recordUpload(context: LedgerContext, { copy, isCheck }: DueUpload, result: ArchiveResult): Step {
   const { location, latest, notRemoved } = result;
   const { uploadDue: _, inBucket, ...next } = withLastGoodCopy(withNextEpoch(context.ledger), { ...copy, location });
   const isSamePrefix = inBucket && isInCurrentBucket(context.cluster, inBucket.location);
   const otherWriter = result.otherWriter ?? (isSamePrefix ? inBucket.otherWriter : undefined);
   const notes = { ...(notRemoved && { notRemoved }), ...(otherWriter && { otherWriter }) };
-  const ledger = { ...next, ...(latest && { inBucket: { ...latest, ...notes } }) };
+  const checked = isCheck && { bucketCheckedAt: observationTime(context) };
+  const ledger = { ...next, ...checked, ...(latest && { inBucket: { ...latest, ...notes } }) };
   const message = `${archiveName(copy)} is in the bucket`;
   if (!result.otherWriter) return planEffect(context, { kind: "WriteLedger", ledger }, message);
-  const warning = `${message}, but is restored from there only by name, because ${result.otherWriter}`;
+  const warning = isCheck
+    ? `a recovery from the bucket would not simply return ${archiveName(copy)}, because ${result.otherWriter}`
+    : `${message}, but is restored from there only by name, because ${result.otherWriter}`;
   return planEffect(context, { kind: "WriteLedger", ledger }, warning, "BackupFailed");
 }

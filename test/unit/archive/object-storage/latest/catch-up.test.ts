@@ -66,6 +66,55 @@ beforeEach(async () => {
   orders = await newCluster("original");
 });
 
+describe("the check of an earlier upload", () => {
+  const expire = (part: string) => {
+    for (const key of [...store.objects.keys()]) if (key.includes(part)) store.objects.delete(key);
+  };
+  const forbidWrites = () => {
+    store.fault = ({ operation }) =>
+      operation === "put" || operation === "delete" ? { status: 403, code: "AccessDenied" } : undefined;
+  };
+
+  test("writes nothing if the copy is there", async () => {
+    const stop = await orders.stop();
+    forbidWrites();
+    const { result } = await orders.catchUp(stop, "--check");
+    expect(result).toMatchObject({ latest: stop.result.latest, location: stop.result.location });
+    expect(result).not.toHaveProperty("otherWriter");
+  });
+
+  test.each(["demo/orders", "_stops/", "manifest.json", ".entries"])(
+    "uploads again after the loss of %s",
+    async (part) => {
+      await orders.backUp();
+      const stop = await orders.stop();
+      const objects = store.objects.size;
+      expire(part);
+      expect(store.objects.size).toBeLessThan(objects);
+      expect(await orders.catchUp(stop, "--check")).toMatchObject({ code: 0 });
+      expect((await recover()).nonce).toBe(stop.nonce);
+    },
+  );
+
+  test.each(["is there", "has expired"])("only reports a successor's backup if the own copy %s", async (own) => {
+    const stop = await orders.stop();
+    const next = await newCluster();
+    await next.download();
+    const { nonce } = await next.backUp();
+    if (own === "has expired") expire(stop.nonce);
+    forbidWrites();
+    expect((await orders.catchUp(stop, "--check")).result.otherWriter).toContain(nonce);
+    expect((await recover()).nonce).toBe(nonce);
+  });
+
+  test("fails with the cause if the copy is in cold storage", async () => {
+    const stop = await orders.stop();
+    store.fault = ({ operation, key }) =>
+      operation === "get" && key.endsWith("manifest.json") ? { status: 403, code: "InvalidObjectState" } : undefined;
+    expect((await orders.catchUp(stop, "--check")).error).toContain("InvalidObjectState");
+  });
+});
+
 describe("the archive of a stop", () => {
   test("is recovered, and takes no backup's place on the new volume", async () => {
     await orders.backUp();
