@@ -82,8 +82,8 @@ function standingOf(
 /** Whether the bucket has nothing as new as a copy that was uploaded earlier. A successor's state must stay the newest. */
 export function hasLostCopy(bucket: readonly Copy[], source: Copy): boolean {
   return !bucket
-    .filter(({ state, marks }) => (state === "complete" || state === "unreadable") && !marks.includes("abandoned"))
-    .some(({ nonce, savedAt }) => nonce === source.nonce || savedAt >= source.savedAt);
+    .filter(({ state }) => state === "complete" || state === "unreadable")
+    .some((copy) => copy.nonce === source.nonce || (copy.savedAt >= source.savedAt && !markAgainst(copy)));
 }
 
 export interface UploadReview<C> {

@@ -5,7 +5,7 @@ import type { JobAcceptedAction } from "../jetjob/core/model/requested-revision.
 
 /** The description of each action, shown to the user who is about to accept it. */
 export const actionDescriptions: Record<AcceptedAction, string> = {
-  "lose-data": "continue with the requested change, although jobs or maps will lose state",
+  "lose-data": "continue with the requested change, although it loses state or overwrites rows in MapStores",
   "submit-again": "change the engine's minor version; the operator resubmits JetJobs, and you resubmit other jobs",
   "acknowledge-loss": "continue with the current state after a loss; new backups will displace those from before it",
   "restore-archive": "restore the last good copy, and discard any state that the members have now",

@@ -173,9 +173,20 @@ describe("a day after its last upload", () => {
     const world = await uploadedStop();
     world.bucket.refuses = true;
     await until(world, (now) => backedUp(now)?.status === "False");
-    expect(backedUp(world)?.message).toContain("Access Denied");
+    expect(backedUp(world)?.message).toEqual(naming("could not be checked", "Access Denied"));
     world.bucket.refuses = false;
     await until(world, (now) => backedUp(now)?.status === "True");
+  });
+
+  test("the copy that an export names is not checked, because the original may have discarded it", async () => {
+    const world = await uploadedStop();
+    const { uid } = world.cluster!.metadata;
+    exportObjects(isStopped).act(world);
+    replaceWithExport({ objects: "all objects", volume: "the retained volume" }, isStopped).act(world);
+    await until(world, (now) => isStopped(now) && now.ledger?.uid !== uid);
+    world.bucket.empty();
+    await world.timeline.advance(26 * hourMillis);
+    expect([world.bucket.copies, world.violation]).toEqual([[], undefined]);
   });
 
   test.each(["at once", "after a failure"])("a successor's copy is reported %s, and stays undisputed", async (when) => {

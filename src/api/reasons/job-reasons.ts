@@ -263,7 +263,7 @@ export const jobEventReasons = {
   InputMayBeSkipped: {
     meaning: "The job has a source that can skip input whenever the job restarts.",
     advice:
-      "For Kafka, [load the current agent](kafka.md#members-without-the-corrections). [Replace](restart-warnings.md) a file watcher or a socket.",
+      "For Kafka, [load the current agent](../reference/agent.md#members-without-a-duty). [Replace](restart-warnings.md) a file watcher or a socket.",
   },
   InputLost: {
     meaning: "Kafka had deleted records before the job read them.",

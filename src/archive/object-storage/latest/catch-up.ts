@@ -1,7 +1,13 @@
 /** Implements `archive catch-up`, which makes the bucket return the copy that a stop has saved or a restore has chosen. */
 
 import { belongsTo } from "../../../copies/catalog.ts";
-import { hasLostCopy, planCatchUp, reviewUpload, type UploadReview } from "../../../copies/mark-uploads.ts";
+import {
+  hasLostCopy,
+  planCatchUp,
+  reviewUpload,
+  type Uploader,
+  type UploadReview,
+} from "../../../copies/mark-uploads.ts";
 import { ArchiveError } from "../../format/errors.ts";
 import { buildJobResult } from "../../job/build-job-result.ts";
 import { listVolume, updateLineage } from "../../volume/volume-catalog.ts";
@@ -42,7 +48,7 @@ export async function catchUp(storage: Storage, task: CatchUpTask, signal: Abort
     ...(latest && { latest: timeAndLocation(latest) }),
     ...noteFields(rival, notRemoved),
   });
-  if (task.isCheck && !hasLostCopy(before, copy)) return report(requireReadable(reviewUpload(before, nonce, uploader)));
+  if (task.isCheck && !hasLostCopy(before, copy)) return report(reviewCheck(before, nonce, uploader));
   const plan = planCatchUp(before, copy, { ...uploader, restoredAt: task.abandoned?.until, now: Date.now() });
   const marks = { ...incompleteMark(task.incompleteMaps), ...Object.fromEntries(plan.marks.map((mark) => [mark, ""])) };
   const uploaded = await upload(storage, owner, copy, signal, { folder, marks });
@@ -56,10 +62,11 @@ export async function catchUp(storage: Storage, task: CatchUpTask, signal: Abort
   return report(review, notRemoved, uploaded);
 }
 
-/** @throws ArchiveError if no copy can be read, as in cold storage */
-function requireReadable(review: UploadReview<BucketCopy>): UploadReview<BucketCopy> {
-  const { latest, rival } = review;
-  if (!latest && rival?.content.kind === "unreadable") throw rival.content.error;
+/** @throws ArchiveError if the copy, or every other one, cannot be read, as in cold storage */
+function reviewCheck(bucket: readonly BucketCopy[], nonce: string, uploader: Uploader): UploadReview<BucketCopy> {
+  const review = reviewUpload(bucket, nonce, uploader);
+  for (const { nonce: each, content } of bucket)
+    if (content.kind === "unreadable" && (each === nonce || !review.latest)) throw content.error;
   return review;
 }
 

@@ -31,24 +31,26 @@ export function dueUpload(context: ClusterAndLedger): DueUpload | undefined {
   const { ledger, cluster } = context;
   const copy = copyForBucket(context);
   if (!copy) return undefined;
-  if (ledger?.uploadDue) return { ...ledger.uploadDue, copy };
-  return isMissingFromBucket(cluster, copy) && !isFromOtherCluster(cluster, copy)
-    ? { since: copy.at, copy }
-    : undefined;
+  const isMissing = isMissingFromBucket(cluster, copy);
+  // The spec may name another bucket since a check has failed.
+  if (ledger?.uploadDue && !(ledger.uploadDue.isCheck && isMissing)) return { ...ledger.uploadDue, copy };
+  return isMissing && !isFromOtherCluster(cluster, copy) ? { since: copy.at, copy } : undefined;
 }
 
 /** The extra hour lets a daily backup make the check unnecessary. */
 const checkIntervalMillis: Millis = 25 * 3_600_000;
 
 /**
- * A lifecycle rule or a person can delete a copy, which nothing else would notice while the cluster is stopped or has no
+ * A lifecycle rule or a user can delete a copy, which nothing else would notice while the cluster is stopped or has no
  * schedule. A prefix with a second writer is reported already, and a check could only take it from that writer.
+ * Another JetCluster may have discarded its copy on purpose, so that is not checked.
  */
 export function dueCheck(context: ClusterContext): DueUpload | undefined {
   const { ledger, cluster, now } = context;
   const copy = copyForBucket(context);
   if (!copy || isMissingFromBucket(cluster, copy) || ledger?.inBucket?.otherWriter !== undefined) return undefined;
-  const times = [copy.at, cluster.metadata.creationTimestamp, ledger?.bucketCheckedAt];
+  if (isFromOtherCluster(cluster, copy)) return undefined;
+  const times = [copy.at, ledger?.bucketCheckedAt];
   if (times.some((time = "") => Math.abs(now - Date.parse(time)) < checkIntervalMillis)) return undefined;
   return { since: ledger?.bucketCheckedAt ?? copy.at, isCheck: true, copy };
 }

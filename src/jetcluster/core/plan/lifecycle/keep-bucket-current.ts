@@ -14,13 +14,7 @@ import { reportsMissingSecretOrConfigMap } from "../../messages/kubernetes-error
 import { isInCurrentBucket } from "../../messages/lost-volume-advice.ts";
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import { currentMapRestores } from "../../model/archive/current-map-restores.ts";
-import {
-  type DueUpload,
-  dueCheck,
-  dueUpload,
-  isMissingFromBucket,
-  toIncompleteMap,
-} from "../../model/archive/due-upload.ts";
+import { type DueUpload, dueCheck, dueUpload, toIncompleteMap } from "../../model/archive/due-upload.ts";
 import { type ArchiveAttempt, findArchiveJob, isImageCheck, isUpload } from "../../model/archive/find-archive-job.ts";
 import type { ArchiveResult } from "../../model/archive/parse-archive-job-result.ts";
 import { currentRestoreRequest, isCopyChosen } from "../../model/archive/restore-request-annotation.ts";
@@ -137,9 +131,7 @@ function isPausing({ now, cluster, deleting }: ClusterContext, { since, failure 
 }
 
 function uploadTask(context: ClusterContext, due: DueUpload): ArchiveAttempt {
-  const { copy, since, abandoned, failure } = due;
-  // The spec may name another bucket since the check has failed.
-  const isCheck = due.isCheck === true && !isMissingFromBucket(context.cluster, copy);
+  const { copy, since, abandoned, failure, isCheck = false } = due;
   const incompleteMaps = currentMapRestores(context)
     .filter((record) => affectsCopy(record, copy.at))
     .map(toIncompleteMap);
@@ -167,15 +159,16 @@ function recordFailure(context: LedgerContext, { copy, ...due }: DueUpload, prob
   // The pauses grow from the first attempt, however old the copy is.
   const since = context.ledger.uploadDue?.since ?? failure.at;
   const ledger = { ...withNextEpoch(context.ledger), uploadDue: { ...due, since, failure } };
-  const message = `the bucket could not be updated to ${archiveName(copy)}: ${failure.says}`;
+  const message = `the bucket could not be ${due.isCheck ? "checked for" : "updated to"} ${archiveName(copy)}: ${failure.says}`;
   return planEffect(context, { kind: "WriteLedger", ledger }, message, "BackupFailed");
 }
 
 function recordUpload(context: LedgerContext, { copy, isCheck }: DueUpload, result: ArchiveResult): Step {
-  const { location, latest, notRemoved } = result;
+  const { location, latest } = result;
   const { uploadDue: _, inBucket, ...next } = withLastGoodCopy(withNextEpoch(context.ledger), { ...copy, location });
   const isSamePrefix = inBucket && isInCurrentBucket(context.cluster, inBucket.location);
   const otherWriter = result.otherWriter ?? (isSamePrefix ? inBucket.otherWriter : undefined);
+  const notRemoved = isCheck ? inBucket?.notRemoved : result.notRemoved;
   const notes = { ...(notRemoved && { notRemoved }), ...(otherWriter && { otherWriter }) };
   const checked = isCheck && { bucketCheckedAt: observationTime(context) };
   const ledger = { ...next, ...checked, ...(latest && { inBucket: { ...latest, ...notes } }) };

@@ -74,10 +74,13 @@ function assessBackups(assessment: Assessment): ConditionResult {
     return { type, status: "False", reason: "ArchiveVolumeMissing", message };
   }
   const due = dueUpload(assessment.context);
-  if (due?.failure) {
-    const message = `The bucket could not be updated, and the operator will retry: ${due.failure.says}. ${newestBackupText}`;
-    return { type, status: "False", reason: "LastBackupFailed", message };
-  }
+  if (due?.failure)
+    return {
+      type,
+      status: "False",
+      reason: "LastBackupFailed",
+      message: `${describeUploadFailure(due)} ${newestBackupText}`,
+    };
   const overdue = overdueBackup(assessment);
   if (overdue) return { type, ...overdue, message: `${newestBackupText} ${overdue.message}` };
   const kept = archive && backupKept(assessment, newestBackupText);
@@ -87,6 +90,10 @@ function assessBackups(assessment: Assessment): ConditionResult {
     return { type, status: "Unknown", reason: "NoBackupYet", message: newestBackupText };
   if (kept) return kept;
   return { type, status: "Unknown", reason: "NoBackupYet", message: describeFirstBackup(cluster) };
+}
+
+function describeUploadFailure({ isCheck, failure }: DueUpload): string {
+  return `The bucket could not be ${isCheck ? "checked" : "updated"}, and the operator will retry: ${failure?.says}.`;
 }
 
 function describeFirstBackup(cluster: Assessment["cluster"]): string {
@@ -185,7 +192,7 @@ export function describeBucketBehind(assessment: Assessment): string | undefined
   const { ledger, cluster, context } = assessment;
   const { at, location } = ledger?.inBucket ?? {};
   const due = dueUpload(context);
-  if (due) return describeDueUpload(assessment, due);
+  if (due && !due.isCheck) return describeDueUpload(assessment, due);
   if (uploadElsewhere(assessment))
     return ` ${bucketBehindPhrase} ${noKnownCopy}, because the last one is outside spec.backup.to, in ${location}. ${backUpNowAdvice(assessment)}`;
   if (cluster.spec.backup?.to && isPassedOver(ledger))

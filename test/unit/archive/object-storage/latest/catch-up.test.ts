@@ -107,10 +107,29 @@ describe("the check of an earlier upload", () => {
     expect((await recover()).nonce).toBe(nonce);
   });
 
+  test("does not dispute a restore that has discarded the copy", async () => {
+    const [first, second] = [await orders.backUp(), await orders.backUp()];
+    await orders.restore(first);
+    forbidWrites();
+    expect(await orders.catchUp(second, "--check")).toMatchObject({ code: 0 });
+    expect((await recover()).nonce).toBe(first.nonce);
+  });
+
+  test("uploads again if only the archive of a drill is left", async () => {
+    const backup = await orders.backUp();
+    await (await newCluster("drill")).stop();
+    expire(backup.nonce);
+    await orders.catchUp(backup, "--check");
+    expect(await question()).toEqual(asksAbout(backup.nonce));
+  });
+
   test("fails with the cause if the copy is in cold storage", async () => {
+    await orders.backUp();
     const stop = await orders.stop();
     store.fault = ({ operation, key }) =>
-      operation === "get" && key.endsWith("manifest.json") ? { status: 403, code: "InvalidObjectState" } : undefined;
+      operation === "get" && key.endsWith(`${stop.nonce}/manifest.json`)
+        ? { status: 403, code: "InvalidObjectState" }
+        : undefined;
     expect((await orders.catchUp(stop, "--check")).error).toContain("InvalidObjectState");
   });
 });
