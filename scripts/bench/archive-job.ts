@@ -22,6 +22,8 @@ export interface JobPaths {
 
 export type JobRun = ArchiveJobResult & Omit<Measured, "output">;
 
+export const defaultBackupFlags = ["--default", "--give-way-millis=300000"] as const;
+
 /** Options that make a save Job take a live backup of a running cluster instead. */
 export interface LiveBackupOptions {
   readonly flags?: readonly `--${string}`[];

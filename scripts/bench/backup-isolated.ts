@@ -7,7 +7,7 @@ import { setTimeout as pause } from "node:timers/promises";
 import { streamCounts } from "../../src/archive/job/concurrency-limits.ts";
 import { run } from "../../test/cluster/run.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
-import { type JobRun, type LiveBackupOptions, runArchiveJob } from "./archive-job.ts";
+import { defaultBackupFlags, type JobRun, type LiveBackupOptions, runArchiveJob } from "./archive-job.ts";
 import type { BackupTask } from "./backup.ts";
 import { type BenchCluster, network, startBenchCluster } from "./bench-cluster.ts";
 import { entryBytes } from "./entries.ts";
@@ -105,24 +105,27 @@ for (const megabytes of task.megabytes) {
 const job = "name=counts map=totals protected=false rate=1000000 keys=100 snapshotMillis=5000";
 await cluster.command(`sample ${task.jar} true ${job}`);
 await pause(warmMillis);
-const samples: ThroughputSample[][] = [];
-for (let round = 0; round < task.rounds; round++) {
-  const measured: Promise<ThroughputSample[]>[] = [];
-  const flags = [`--bytes-per-second=${task.bytesPerSecond}`] as const;
-  await backUp(cluster, { flags, started: (child) => measured.push(sampleUntilBackupEnds(cluster, child)) });
-  samples.push(...(await Promise.all(measured)));
-}
 const quantile = (sorted: readonly number[], share: number) => sorted[Math.floor(share * sorted.length)]?.toFixed(2);
 console.log(`
-An unthrottled job, alternately with and without a backup at ${task.bytesPerSecond / 1e6} MB/s, for ${sampleMillis / 1_000} s each.
+An unthrottled job, alternately with and without a backup, for ${sampleMillis / 1_000} s each.
 
-| relative to no backup | median | quartiles | samples |\n|---|---|---|---|`);
-for (const [name, of] of [
-  ["throughput", "perSecond"],
-  ["throughput for the members' processor time", "perCpuSecond"],
+| backup | relative to no backup | median | quartiles | samples |\n|---|---|---|---|---|`);
+for (const [kind, flags] of [
+  ["default", defaultBackupFlags],
+  [`at ${task.bytesPerSecond / 1e6} MB/s`, [`--bytes-per-second=${task.bytesPerSecond}`]],
 ] as const) {
-  const ratios = samples.flatMap((each) => backupToBaselineRatios(each, of)).toSorted((a, b) => a - b);
-  console.log(
-    `| ${name} | ${quantile(ratios, 0.5)} | ${quantile(ratios, 0.25)} to ${quantile(ratios, 0.75)} | ${ratios.length} |`,
-  );
+  const measured: Promise<ThroughputSample[]>[] = [];
+  for (let round = 0; round < task.rounds; round++) {
+    await backUp(cluster, { flags, started: (child) => measured.push(sampleUntilBackupEnds(cluster, child)) });
+    await measured.at(-1);
+  }
+  const samples = await Promise.all(measured);
+  for (const [name, of] of [
+    ["throughput", "perSecond"],
+    ["throughput for the members' processor time", "perCpuSecond"],
+  ] as const) {
+    const ratios = samples.flatMap((each) => backupToBaselineRatios(each, of)).toSorted((a, b) => a - b);
+    const quartiles = `${quantile(ratios, 0.25)} to ${quantile(ratios, 0.75)}`;
+    console.log(`| ${kind} | ${name} | ${quantile(ratios, 0.5)} | ${quartiles} | ${ratios.length} |`);
+  }
 }

@@ -9,13 +9,13 @@ import { openClusterMaps } from "../../src/engine/maps/client.ts";
 import { serializeLong } from "../../src/engine/protocol/hazelcast-serialization.ts";
 import { run } from "../../test/cluster/run.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
-import { runArchiveJob } from "./archive-job.ts";
+import { defaultBackupFlags, runArchiveJob } from "./archive-job.ts";
 import type { LatencyBenchmark } from "./backup-latency.ts";
 import { network, startBenchCluster } from "./bench-cluster.ts";
 import { fill, type Workload } from "./save-workload.ts";
 
 const { directory, rounds, workloads } = JSON.parse(process.argv[2] ?? "") as LatencyBenchmark;
-const flagsOf = { default: ["--default", "--give-way-millis=300000"], requested: [] } as const;
+const flagsOf = { default: defaultBackupFlags, requested: [] } as const;
 const cases = ["none", "default", "requested"] as const;
 type Case = (typeof cases)[number];
 
