@@ -4,7 +4,13 @@ import { createServer } from "node:https";
 import { connect, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { CreateBucketCommand, CreateMultipartUploadCommand, PutObjectCommand, type S3Client } from "@aws-sdk/client-s3";
+import {
+  CreateBucketCommand,
+  CreateMultipartUploadCommand,
+  DeleteObjectCommand,
+  PutObjectCommand,
+  type S3Client,
+} from "@aws-sdk/client-s3";
 import { ContainerSASPermissions } from "@azure/storage-blob";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { Output } from "../../../src/archive/command/inspect-volume.ts";
@@ -338,6 +344,21 @@ describe("archives in an S3 server", () => {
     expect(result.notRemoved).toBeUndefined();
     expect(result.millis).toBeGreaterThan(1_000);
     expect(await unfinished()).toEqual([]);
+  });
+
+  test("are uploaded again by the daily check after the bucket has lost a file", async () => {
+    const run = (command: string, volume: string, ...flags: string[]) =>
+      runAgainstStore(command, "s3://backups/demo/expired", `--directory=${volume}`, ...flags);
+    const volume = await freshVolume();
+    const { nonce } = await saveRandom(volume, 1);
+    const flags = ["--owner=demo/orders", `--uid=${sampleManifest().cluster.uid}`, `--nonce=${nonce}`];
+    const recover = async () => await run("download", await freshVolume());
+    await run("catch-up", volume, ...flags);
+    const Key = `demo/expired/_stops/generation-1-${nonce}/0000-0.entries`;
+    await client.send(new DeleteObjectCommand({ Bucket: "backups", Key }));
+    expect(await recover()).toMatchObject({ code: 1 });
+    expect(await run("catch-up", volume, ...flags, "--check")).toMatchObject({ code: 0 });
+    expect(await recover()).toMatchObject({ code: 0, result: { nonce } });
   });
 
   test("are completed, discarded and chosen again although the bucket refuses overwrites and deletions", async () => {
