@@ -290,6 +290,18 @@ describe("with the real server, which reads statuses from an API server", () => 
     await expect.poll(statuses, polling).toEqual(["Problem: NotSeenByOperator", "Warning: RUNNING"]);
   });
 
+  test("a JetJob's page opens with a trailing slash, and lacks the events of a deleted one", async () => {
+    kubernetes.put("jetjobs", jetJob("fraud"));
+    for (const uid of ["deleted", "uid-fraud"]) {
+      const involvedObject = { kind: "JetJob", name: "fraud", namespace: "shop", uid };
+      const event = { involvedObject, lastTimestamp: since, type: "Normal", reason: "Seen", message: `of ${uid}` };
+      kubernetes.put("events", { metadata: { name: uid, namespace: "shop", uid: `event-${uid}` }, ...event });
+    }
+    await open("/jetjobs/shop/fraud/");
+    await waitForText(region(page, "Events"), "of uid-fraud");
+    expect(await region(page, "Events").textContent()).not.toContain("of deleted");
+  });
+
   test("a suspended job shows how far it is behind Kafka", async () => {
     const lastSnapshot = { completedAt: ago(7_300), bytes: 100, durationMillis: 5 };
     const flow = { state: "Flowing", lastKafkaLag: [{ source: "payments", records: 900 }] };
