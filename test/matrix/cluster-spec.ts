@@ -49,8 +49,11 @@ export function withMatrixRows(spec: JetClusterSpecInput): JetClusterSpecInput {
       clients: [...(spec.network?.clients ?? []), { ipBlock: { cidr: `${addresses.host}/32` } }],
     },
     classPath: [...(spec.classPath ?? []), { name: membersJar, configMap: { name: membersJar } }],
-    // The clients' jobs have no guarantee, and their cells expect that state to be lost.
-    losslessRestart: { ...spec.losslessRestart, mayLose: [...(spec.losslessRestart?.mayLose ?? []), "job/client-*"] },
+    // The clients' jobs and the batch jobs have no guarantee, and their cells expect that state to be lost.
+    losslessRestart: {
+      ...spec.losslessRestart,
+      mayLose: [...(spec.losslessRestart?.mayLose ?? []), "job/client-*", "job/*-batch"],
+    },
     jobs: { ...spec.jobs, allowJetJobs: true },
     config: { ...spec.config, hazelcast: { ...spec.config?.hazelcast, ...structures } },
   };
