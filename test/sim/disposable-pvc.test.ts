@@ -23,6 +23,11 @@ describe("deletions with a bucket and whenDeleted: Delete", { timeout: testTimeo
     );
   });
 
+  // In 94, the only copy is on the PVC and unrecorded. In 199, the next JetCluster appears while a save terminates.
+  test.each([94, 199])("converge in the rare storm %i", async (seed) => {
+    await expectLaneToPass(new Counters(), "a rare storm", () => stormLane(seed, 1, disposablePvcWorkloads));
+  });
+
   test("keep all invariants under random faults and converge afterward", async () => {
     await expectLaneToPass(new Counters(), "storms around deletions", () =>
       stormLane(firstSeed, isFullRun ? 200 : 4, disposablePvcWorkloads),

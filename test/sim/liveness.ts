@@ -64,6 +64,7 @@ const justifiedBlockReasons: Record<string, (world: World) => boolean> = {
   SnapshotIncomplete: (world) => currentJobs(world).some((job) => losesEntries(job, memberCount(world))),
   SnapshotsTooLarge: (world) => currentJobs(world).some((job) => losesEntries(job, desiredSize(world))),
   StateLost: (world) => world.engine.losses.length > 0 || world.engine.startedAnew,
+  PrefixHasCopies: ({ bucket, archiveTruth }) => bucket.copies.length + (archiveTruth.volume?.catalog.length ?? 0) > 0,
   VolumesMissing: (world) => world.api.list(resources.persistentVolumeClaims).length < (world.truth.atStop?.size ?? 0),
   TooFewForJobs: (world) => (world.archiveTruth.stopped?.jobs ?? []).some((job) => job.quorum > desiredSize(world)),
   ForeignClusterState: isKeptInactiveByUser,

@@ -70,6 +70,8 @@ const oneProgramPerVolume: Invariant = {
     const there = world.archivePods.programs
       .filter((each) => each.alive && each.volume === program.volume)
       .filter(({ task }) => !(task.kind === "restore-one" && isCanceled(partialRestoreJob)))
+      // A new JetCluster only lists the copies, which it may do while a deleted one's pod terminates.
+      .filter(({ task }) => !(task.kind === "search-newer" && !world.ledger))
       // An upload mounts the volume read-only.
       .filter(({ task }) => task.kind !== "catch-up");
     // The CronJob and users start backups independently of each other, so backups may overlap.
