@@ -15,12 +15,15 @@ import { network, startBenchCluster } from "./bench-cluster.ts";
 import { fill, type Workload } from "./save-workload.ts";
 
 const { directory, rounds, workloads } = JSON.parse(process.argv[2] ?? "") as LatencyBenchmark;
-const flagsOf = { default: defaultBackupFlags, requested: [] } as const;
-const cases = ["none", "default", "requested"] as const;
+const flagsOf = { default: defaultBackupFlags, control: defaultBackupFlags, requested: [] } as const;
+/** `control` backs up another cluster, which shares only the CPUs with the client and its member. */
+const cases = ["none", "default", "control", "requested"] as const;
 type Case = (typeof cases)[number];
 
-await run(["ip", "address", "add", `${network}.1/24`, "dev", "lo"]);
+const otherNetwork = "10.78.0";
+for (const each of [network, otherNetwork]) await run(["ip", "address", "add", `${each}.1/24`, "dev", "lo"]);
 await using cluster = await startBenchCluster(1);
+await using other = await startBenchCluster(1, [], otherNetwork);
 const members = cluster.hosts.map((host) => ({ host, port: 5701 }));
 const maps = await openClusterMaps({ clusterName, members, signal: new AbortController().signal });
 
@@ -47,7 +50,7 @@ async function period(name: Case): Promise<readonly [number, number]> {
     nonce: "0123456789abcdef",
     clusterName,
     size: 1,
-    members: cluster.hosts,
+    members: (name === "control" ? other : cluster).hosts,
     mapStores: {},
   } as const;
   // On a shared node, the pod's small CPU request gives it a low priority too.
@@ -71,9 +74,16 @@ function quantile(values: readonly number[], share: number): number {
 }
 
 async function compare(workload: Workload): Promise<void> {
-  await cluster.clear();
-  await fill(cluster.hosts, workload);
-  const results: Record<Case, Awaited<ReturnType<typeof measure>>[]> = { none: [], default: [], requested: [] };
+  for (const each of [cluster, other]) {
+    await each.clear();
+    await fill(each.hosts, workload);
+  }
+  const results: Record<Case, Awaited<ReturnType<typeof measure>>[]> = {
+    none: [],
+    default: [],
+    control: [],
+    requested: [],
+  };
   for (let round = 0; round <= rounds; round++) for (const name of cases) results[name].push(await measure(name));
   // The first round only warms up the member.
   const median = (name: Case, field: "seconds" | "p50" | "p99") =>
