@@ -65,7 +65,7 @@ If the command fails or is interrupted, run it again to continue.`,
     "kubectl jet backup restore orders backup-7",
     "kubectl jet backup restore orders backup-7 --from=bucket",
     "kubectl jet backup restore orders backup-7 --map=stock --as=stock-before",
-    "kubectl jet backup restore staging backup-7 --job=fraud --bucket-of=orders.yaml",
+    "kubectl jet backup restore staging backup-7 --job=fraud --bucket-of=orders-live.yaml",
   ],
   accepts: { json: true },
   async run(call) {
