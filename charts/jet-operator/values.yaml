@@ -126,9 +126,8 @@ persistentVolumeClaims:
   #   OpenShift does by default. That plugin requires delete permission to set a PVC's owner.
   allowDelete: false
 
-# The heap is limited to 60% of the memory limit. 256Mi is enough for about 1,000 JetClusters of three members, and
-# 768Mi for 5,000. Each namespace in scope.namespaces has its own watches, which add 1.2Mi, mostly outside the heap. For
-# 100 namespaces, set 512Mi.
+# The heap is limited to 60% of the memory limit. 256Mi is enough for about 1,000 JetClusters of three members.
+# Each namespace in scope.namespaces has its own watches, which need memory outside the heap, so set 512Mi for 100 of them.
 resources:
   requests:
     cpu: 50m
