@@ -53,7 +53,7 @@ export function findRisks(cluster: JetCluster): Condition[] {
     if (progressConditionTypes.includes(condition.type)) return isUnprotected(condition);
     if (problemConditionTypes.includes(condition.type))
       return condition.type === "BackedUp" && hasNotice(cluster, "BackupAdvised");
-    return reportsProblem(condition) || hasHighQuorum(condition);
+    return reportsProblem(condition) || hasHighQuorum(condition) || condition.reason === "ArchiveVolumeUnavailable";
   });
 }
 

@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { resources } from "../../src/kube/resource-types.ts";
+import { findRisks } from "../../src/views/blockers-and-risks.ts";
 import { backupActions } from "./backup-user-actions.ts";
 import { type ConditionCheck, conditionChecks } from "./conditions/condition-checks.ts";
 import { randomNodes, randomSituations, randomSpec } from "./conditions/situations.ts";
@@ -101,11 +102,14 @@ describe("scheduled backups", { timeout: testTimeoutMillis }, () => {
     expect(backedUp(world)).toBe("True");
   });
 
-  test("the loss of the volume's node is a doubt at first, and a failure from the next backup until it returns", async () => {
-    const world = checkedWorld(options);
-    const statuses = () => [backedUp(world), findCondition(world.cluster ?? {}, "LosslessReady")?.status];
+  const statuses = (world: World) => [backedUp(world), findCondition(world.cluster ?? {}, "LosslessReady")?.status];
+
+  async function loseNodeOfVolume(spec: JetClusterSpecInput) {
+    const world = checkedWorld({ ...options, spec });
     world.statefulSetController.namesNodes = true;
     world.startOperator();
+    await until(world, isSteady);
+    backupActions.startBackup().act(world);
     await until(world, backupActions.backedUp);
     const pod = world.pods[2]!;
     const selected = { "volume.kubernetes.io/selected-node": (pod.spec as { nodeName: string }).nodeName };
@@ -114,19 +118,34 @@ describe("scheduled backups", { timeout: testTimeoutMillis }, () => {
       metadata: { ...claim.metadata, annotations: { ...claim.metadata.annotations, ...selected } },
     }));
     world.cronJobController.isRefused = true;
-    world.archivePods.isZoneDown = true;
     world.kubelet.loseNodeOf(pod);
     await world.timeline.advance(maxStaleSeconds * 1_000);
-    expect(statuses()).toEqual(["Unknown", "Unknown"]);
+    return { world, pod };
+  }
+
+  test("the doubt about the volume's node outlasts its member, until a backup succeeds", async () => {
+    const { world, pod } = await loseNodeOfVolume({ ...spec, backup: { schedule: "0 * * * *" } });
+    await perform(world, () => world.api.remove("person", resources.pods, pod.metadata.name));
+    expect([isSteady(world), ...statuses(world)]).toEqual([true, "Unknown", "Unknown"]);
+    expect(findRisks(world.cluster!)).toContainEqual(expect.objectContaining({ reason: "ArchiveVolumeUnavailable" }));
+    world.cronJobController.isRefused = false;
+    await perform(world, backupActions.startBackup().act);
+    expect(statuses(world)).toEqual(["True", "True"]);
+  });
+
+  test("the loss of the volume's node is a doubt at first, and a failure from the next backup until it returns", async () => {
+    const { world } = await loseNodeOfVolume(spec);
+    world.archivePods.isZoneDown = true;
+    expect(statuses(world)).toEqual(["Unknown", "Unknown"]);
     const advice = () => findCondition(world.cluster ?? {}, "LosslessReady")?.message;
     expect(advice()).toContain("kubectl jet backup create");
     world.cronJobController.isRefused = false;
     expect(await findWrongConditions(world)).toEqual([]);
-    expect(statuses()).toEqual(["False", "False"]);
+    expect(statuses(world)).toEqual(["False", "False"]);
     expect(advice()).toMatch(new RegExp(`Bring its node or zone back.* pvc .*${clusterName}-archive`));
     world.archivePods.isZoneDown = false;
     await perform(world, () => world.kubelet.nodesBack());
-    expect(statuses()).toEqual(["True", "True"]);
+    expect(statuses(world)).toEqual(["True", "True"]);
   });
 
   test("an unreachable volume is reported although all members are healthy", async () => {

@@ -51,7 +51,7 @@ function failedBackup(assessment: Assessment): { readonly finding: Finding; read
 }
 
 /** A backup that the ledger does not record, for example after a loss, has written to the volume as well. */
-function lastWrittenAt({ ledger, context }: Assessment): Millis {
+export function lastWrittenAt({ ledger, context }: Assessment): Millis {
   const times = [ledger?.archive?.at, ...(context.archive?.backups ?? []).map(({ result }) => result?.since)];
   return Math.max(...times.map((at) => (at === undefined ? 0 : Date.parse(at))));
 }

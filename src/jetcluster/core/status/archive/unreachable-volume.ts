@@ -5,8 +5,9 @@
 
 import { describeCommand } from "../../messages/kubectl-commands.ts";
 import { isVolumeOutOfReach, lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
-import type { ClusterContext } from "../../model/cluster-context.ts";
+import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
+import { lastWrittenAt } from "./failed-save-or-backup.ts";
 
 type Finding = Omit<ConditionResult, "type">;
 
@@ -14,7 +15,8 @@ const reason = "ArchiveVolumeUnavailable";
 /** A zone can be cordoned for a moment, and the advice includes the deletion of the volume. */
 const graceMillis = 120_000;
 
-export function unreachableVolume(context: ClusterContext): Finding | undefined {
+export function unreachableVolume(assessment: Assessment): Finding | undefined {
+  const { context } = assessment;
   const { claim, work, backups = [] } = context.archive ?? {};
   if (!claim?.bound) return undefined;
   const { namespace, name } = context.cluster.metadata;
@@ -31,10 +33,20 @@ export function unreachableVolume(context: ClusterContext): Finding | undefined 
     return { status: "False", reason, message };
   }
   const node = claim.createdForNode;
-  if (!node || !context.pods.some(({ nodeLost, place }) => nodeLost && place?.nodeName === node)) return undefined;
+  if (!node) return undefined;
   const message =
-    `The volume of ${claim.name} was created for the node ${node}, which does not answer. ` +
+    `The volume of ${claim.name} was created for the node ${node}, which stopped answering. ` +
     `If no other node can mount it, neither a backup nor a stop can run until that node is back. ` +
     `To find out: kubectl jet backup create ${name} -n ${namespace}`;
-  return { status: "Unknown", reason, message };
+  const members = context.pods.filter(({ place }) => place?.nodeName === node);
+  const isInDoubt = members.length > 0 ? members.some(({ nodeLost }) => nodeLost) : isUnresolved(assessment, message);
+  return isInDoubt ? { status: "Unknown", reason, message } : undefined;
+}
+
+/** Once the silent node's member has moved, only the status remembers that node, and only a new copy ends the doubt. */
+function isUnresolved(assessment: Assessment, doubt: string): boolean {
+  return (assessment.cluster.status?.conditions ?? []).some(
+    ({ message, lastTransitionTime }) =>
+      message.includes(doubt) && Date.parse(lastTransitionTime) >= lastWrittenAt(assessment),
+  );
 }

@@ -84,7 +84,7 @@ function assessBackups(assessment: Assessment): ConditionResult {
   const overdue = overdueBackup(assessment);
   if (overdue) return { type, ...overdue, message: `${newestBackupText} ${overdue.message}` };
   const kept = archive && backupKept(assessment, newestBackupText);
-  const unreachable = kept?.status !== "False" && unreachableVolume(assessment.context);
+  const unreachable = kept?.status !== "False" && unreachableVolume(assessment);
   if (unreachable) return { type, ...unreachable, message: `${newestBackupText} ${unreachable.message}` };
   if ((due || returnsOtherCopy(assessment)) && kept?.status !== "False")
     return { type, status: "Unknown", reason: "NoBackupYet", message: newestBackupText };

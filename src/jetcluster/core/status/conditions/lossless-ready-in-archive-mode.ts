@@ -32,7 +32,7 @@ const type = "LosslessReady";
  */
 export function archiveReady(assessment: Assessment): ConditionResult {
   const result = assessVolume(assessment);
-  const unreachable = result.status === "True" && unreachableVolume(assessment.context);
+  const unreachable = result.status === "True" && unreachableVolume(assessment);
   if (unreachable) return { type, ...unreachable };
   // A message that is carried over from the previous status may end with steps that are no longer safe.
   const message = result.message.replace(/ The StorageClass \S+ applies once .*/, "");
