@@ -23,7 +23,7 @@ export async function migrate(source: TestedCluster, rows?: Partial<Pick<SmallRo
     await runPlugin(copy.namespace, "accept", copy.name, "resume-jobs");
     await copy.waitFor(
       "all jobs to run",
-      (now) => now.status?.jobs?.some((job) => job.status === "SUSPENDED") !== true,
+      (now) => now.status?.jobs?.some((job) => job.status === "SUSPENDED") === false,
     );
     const named = new Set(status?.migration?.notCopied.map((item) => item.replace(/^job state\//, "job/")));
     // No client can list the CP objects of another cluster, so one warning stands for all of them.
