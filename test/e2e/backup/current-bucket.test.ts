@@ -2,6 +2,9 @@
 
 import { afterAll, beforeAll, beforeEach, expect, onTestFailed, test } from "vitest";
 import type { JetCluster, JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { Ledger } from "../../../src/jetcluster/core/ledger/ledger.ts";
+import type { KubeObject } from "../../../src/kube/resource-types.ts";
 import { until } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
 import { cleanCluster, nextReader, removeWithVolumes } from "../support/archive/archived-clusters.ts";
@@ -238,4 +241,31 @@ test("a bucket that is added after a stop has every entry once BackedUp is True"
   await removeWithVolumes(cluster);
   await cluster.apply({ ...withoutBucket, restoreFrom: { s3 } });
   expect(await (await connect()).differing("early", content)).toBe(0);
+}, 900_000);
+
+/** A copy cannot be dated before its JetCluster, but the check is also due if the clock has been set back by a day. */
+async function makeCheckDue(): Promise<void> {
+  const { metadata } = JSON.parse(await cluster.kubectl("get", "statefulset/orders", "--output=json")) as KubeObject;
+  const ledger = JSON.parse(metadata.annotations?.[annotation.ledger] ?? "") as Ledger;
+  const archive = { ...ledger.archive, at: new Date(Date.now() + 26 * 3_600_000).toISOString() };
+  const text = JSON.stringify({ ...ledger, epoch: ledger.epoch + 1, archive });
+  await cluster.kubectl("annotate", "--overwrite", "statefulset/orders", `${annotation.ledger}=${text}`);
+}
+
+test("the daily check uploads a stopped cluster's archive again after a lifecycle rule has deleted it", async () => {
+  await removeWithVolumes(cluster);
+  const s3 = { ...bucket.s3(), prefix: "expired" };
+  const spec = { ...specWithoutRestore(), backup: { to: { s3 } } };
+  const keys = async () => (await bucket.keys()).filter((key) => key.startsWith("expired/"));
+  await cluster.apply(spec);
+  await (await connect()).fill("expired", content);
+  await plugin("stop", "orders", "--wait");
+  expect(await uploaded()).toContain("/_stops/");
+  for (const key of await keys()) await bucket.delete(key);
+  await makeCheckDue();
+  const manifest = async () => (await keys()).find((key) => key.endsWith("manifest.json"));
+  await until("the archive to be in the bucket again", manifest, { timeoutMillis: 120_000 });
+  await removeWithVolumes(cluster);
+  await cluster.apply({ ...spec, restoreFrom: { s3 } });
+  expect(await (await connect()).differing("expired", content)).toBe(0);
 }, 900_000);

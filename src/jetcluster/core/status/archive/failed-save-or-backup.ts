@@ -9,6 +9,7 @@ import { isStopRequested, needsFullRestart } from "../../model/spec/stop-or-rest
 import { type Assessment, lastSaveFailure } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
 import { lastBackupFailureStatus } from "../conditions/backed-up.ts";
+import { lastWrittenAt } from "./unreachable-volume.ts";
 
 type Finding = Pick<ConditionResult, "reason" | "message">;
 
@@ -48,10 +49,4 @@ function failedBackup(assessment: Assessment): { readonly finding: Finding; read
   if (lastWrittenAt(assessment) > at) return undefined;
   const message = `${found.message} ${failure.message}. The next backup or stop checks it again.`;
   return { finding: { ...found, message }, at };
-}
-
-/** A backup that the ledger does not record, for example after a loss, has written to the volume as well. */
-export function lastWrittenAt({ ledger, context }: Assessment): Millis {
-  const times = [ledger?.archive?.at, ...(context.archive?.backups ?? []).map(({ result }) => result?.since)];
-  return Math.max(...times.map((at) => (at === undefined ? 0 : Date.parse(at))));
 }

@@ -3,11 +3,11 @@
  * verdict on a pod proves that none does. Until then, a silent node that the volume was created for is only a reason for doubt.
  */
 
+import type { Millis } from "../../../../lib/millis.ts";
 import { describeCommand } from "../../messages/kubectl-commands.ts";
 import { isVolumeOutOfReach, lostZoneAdvice } from "../../messages/lost-volume-advice.ts";
 import type { Assessment } from "../condition-inputs.ts";
 import type { ConditionResult } from "../condition-result.ts";
-import { lastWrittenAt } from "./failed-save-or-backup.ts";
 
 type Finding = Omit<ConditionResult, "type">;
 
@@ -49,4 +49,10 @@ function isUnresolved(assessment: Assessment, doubt: string): boolean {
     ({ message, lastTransitionTime }) =>
       message.includes(doubt) && Date.parse(lastTransitionTime) >= lastWrittenAt(assessment),
   );
+}
+
+/** A backup that the ledger does not record, for example after a loss, has written to the volume as well. */
+export function lastWrittenAt({ ledger, context }: Assessment): Millis {
+  const times = [ledger?.archive?.at, ...(context.archive?.backups ?? []).map(({ result }) => result?.since)];
+  return Math.max(...times.map((at) => (at === undefined ? 0 : Date.parse(at))));
 }

@@ -3,8 +3,10 @@
 import { usesDefaultSchedule } from "../../../../../api/jetcluster/backup-schedule.ts";
 import { childNames } from "../../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { keepsStateWhenStopped } from "../../../../../api/jetcluster/spec/lossless-restart.ts";
+import { isLossRecorded } from "../../../ledger/ledger.ts";
 import { restoreFromBucketAdvice } from "../../../messages/lost-volume-advice.ts";
 import type { ArchiveJobFacts } from "../../../model/archive/archive-pvc-and-job-types.ts";
+import { mayReplaceVolume } from "../../../model/archive/restore-request-annotation.ts";
 import type { ClusterContext } from "../../../model/cluster-context.ts";
 import { isForeignArchive } from "../../../model/pods/owned-pvcs.ts";
 import type { Blocker } from "../../step/step.ts";
@@ -20,17 +22,25 @@ export const archiveVolumeExists: Gate = (context) => {
   const { claim } = archive ?? {};
   if (claim && !claim.deleting) return noForeignArchive(context);
   const name = childNames(cluster.metadata.name).archiveClaim;
-  const hasNoState = context.pods.length === 0 || context.ledger?.operation?.kind === "Start";
   return {
     check: "ArchiveVolumeMissing",
     observed: `the PVC ${name} is ${claim ? "being deleted" : "missing"}`,
     needed: "the archive's volume",
-    remedy:
-      "recreate the PVC from its volume or from a backup of that volume, " +
-      "with the label app.kubernetes.io/managed-by=jet-operator; " +
-      `the operator starts nothing meanwhile${hasNoState ? `. ${restoreFromBucketAdvice(context) ?? lostVolumeRemedy}` : ""}`,
+    remedy: missingVolumeRemedy(context),
   };
 };
+
+function missingVolumeRemedy(context: ClusterContext): string {
+  const { pods, ledger, cluster } = context;
+  const hasNoState = pods.length === 0 || ledger?.operation?.kind === "Start";
+  if (!hasNoState && ledger && !isLossRecorded(ledger) && mayReplaceVolume(ledger, cluster.metadata))
+    return "wait until the operator has created an empty PVC; the next backup or stop saves the members' state there";
+  return (
+    "recreate the PVC from its volume or from a backup of that volume, " +
+    "with the label app.kubernetes.io/managed-by=jet-operator; " +
+    `the operator starts nothing meanwhile${hasNoState ? `. ${restoreFromBucketAdvice(context) ?? lostVolumeRemedy}` : ""}`
+  );
+}
 
 const lostVolumeRemedy =
   "If the volume is lost for good, delete this JetCluster and create it again: it starts empty, or from a bucket with spec.restoreFrom";

@@ -926,3 +926,11 @@ test("the size limit of the job list counts bytes, not characters", () => {
 function standbyRestore(work: Partial<ArchiveJobFacts> = {}) {
   return { archive: withArchiveJob({ run: `restore/${nonce}/held`, isStandby: true, ...work }, "restore") };
 }
+
+test("advises recreating a missing PVC only if the members do not have the state", () => {
+  const archive = { claim: undefined, work: undefined };
+  expect(plan(observe(stopping(ready, { archive })))).toMatchObject({ by: [{ remedy: naming("an empty PVC") }] });
+  expect(plan(observe(starting(stopped, { size: 0, archive })))).toMatchObject({
+    by: [{ remedy: naming("recreate the PVC") }],
+  });
+});
