@@ -3,6 +3,7 @@
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { storageOf } from "../../../api/jetcluster/spec/object-storage.ts";
 import { storageArguments } from "../desired/archive/storage-arguments-and-mounts.ts";
+import { isLossRecorded } from "../ledger/ledger.ts";
 import type { ArchiveJobFacts } from "../model/archive/archive-pvc-and-job-types.ts";
 import { isStateOnVolumeOnly } from "../model/archive/restore-request-annotation.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
@@ -71,8 +72,9 @@ export function lostZoneAdvice(context: ClusterContext, job: ArchiveJobFacts | u
     return `if no node will return to the volume's zone, ${first}give up all copies on the volume${newer}: ${command}`;
   }
   const expected = mayBeForeign ? "the bucket has a copy of this cluster" : `${location} exists`;
+  const kept = context.ledger && !isLossRecorded(context.ledger) ? " (the members keep their state)" : "";
   return (
-    `if no node will return to the volume's zone, check that ${expected}, and give up all copies on the volume${newer}: ` +
+    `if no node will return to the volume's zone, check that ${expected}, and give up all copies on the volume${newer}${kept}: ` +
     `kubectl delete pvc -n ${namespace} ${childNames(name).archiveClaim} --wait=false`
   );
 }

@@ -21,7 +21,7 @@ export function clusterAcceptsJobs({ jetJob, cluster }: Observed): JobBlocker | 
       check: "ClusterNotFound",
       observed: `spec.cluster is "${name}", but that JetCluster ${cluster ? "is being deleted" : `does not exist in the namespace ${namespace}`}`,
       needed: "a JetCluster of that name in the JetJob's namespace",
-      remedy: "create the JetCluster, or create the JetJob again with the name of an existing one",
+      remedy: `create the JetCluster${cluster ? " again when its deletion has ended" : ""}, or create the JetJob again with the name of an existing one`,
       command: `kubectl get jetclusters -n ${namespace}`,
     };
   }
