@@ -35,3 +35,11 @@ test.for([
   const state = await runOn("com.hazelcast.jet:hazelcast-jet:4.5.4", "write", stage);
   expect(await runOn("com.hazelcast:hazelcast:5.7.0", "read", state)).toMatch(read);
 });
+
+test("SQL counts expired entries until the engine's cleanup removes them", async () => {
+  const artifacts = ["hazelcast", "hazelcast-sql"].map((name) => `com.hazelcast:${name}:5.7.0`);
+  const jars = await Promise.all(artifacts.map((artifact) => mavenArtifact(artifact, console.log)));
+  const java = ["java", "-XX:TieredStopAtLevel=1", "-Dhazelcast.logging.type=none", "-cp", jars.join(":")];
+  const program = join(import.meta.dirname, "controls/ExpiredRows.java");
+  expect((await run(inNetworkNamespace([...java, program]), { timeoutMillis: 120_000 })).trim()).toBe("100 0");
+});
