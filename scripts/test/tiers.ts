@@ -135,6 +135,7 @@ export const fullOnlyFiles = [
     "backup/current-bucket",
     "backup/earlier-copies",
     "backup/lost-volume",
+    "backup/lost-volume-node",
     "backup/exported-objects",
     "backup/lost-copies",
     "backup/object-storage",
