@@ -1,14 +1,14 @@
 /** A member keeps running on a disconnected node after its pod was force-deleted. */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
-import { clusterHost, down, up } from "../../cluster/cluster.ts";
+import { down } from "../../cluster/cluster.ts";
 import { disconnectNode, reconnectNode } from "../../cluster/network-split.ts";
 import { nodePlans } from "../../cluster/paths.ts";
 import { backUp, forceDeleteMembers, restoredTo } from "../support/archive/total-loss.ts";
 import { smallSpec } from "../support/jobs/job-cluster.ts";
-import { importEngineImage, newestEngine } from "../support/members/engines.ts";
+import { scheduleOnlyOn, startTwoNodes } from "../support/kubernetes/two-nodes.ts";
+import { newestEngine } from "../support/members/engines.ts";
 import { condition, testedCluster } from "../support/members/jet-clusters.ts";
 import { engineProcesses } from "../support/members/member-processes.ts";
-import { installOperator } from "../support/operator/operator-release.ts";
 
 // Use this lane's spare cluster, because the test needs a second node.
 vi.hoisted(() => {
@@ -19,17 +19,7 @@ vi.hoisted(() => {
 const namespace = "jet-e2e-lost-node";
 const [first, second] = nodePlans;
 
-async function scheduleOnlyOn(node: { readonly name: string }): Promise<void> {
-  for (const { name } of [first, second]) await clusterHost.kubectl([name === node.name ? "uncordon" : "cordon", name]);
-}
-
-beforeAll(async () => {
-  await down({ purge: true }, console.log);
-  await up({ nodes: 2 }, console.log);
-  await scheduleOnlyOn(first);
-  await installOperator({ name: "lost-node", watches: [namespace], values: ["--set=rbac.nodes=true"] });
-  await importEngineImage(newestEngine);
-});
+beforeAll(() => startTwoNodes({ name: "lost-node", watches: [namespace], values: ["--set=rbac.nodes=true"] }));
 afterAll(() => down({ purge: true }, console.log));
 
 test("the automatic restore waits until the node is back and has ended the old member", async () => {

@@ -1,16 +1,16 @@
 /** The node that has the archive's volume and one member never returns. */
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { clusterHost, down, up } from "../../cluster/cluster.ts";
+import { clusterHost, down } from "../../cluster/cluster.ts";
 import { loseNode } from "../../cluster/network-split.ts";
 import { nodePlans } from "../../cluster/paths.ts";
 import { naming } from "../../naming.ts";
 import { nextReader } from "../support/archive/archived-clusters.ts";
 import { backUp } from "../support/archive/total-loss.ts";
 import { connectionTarget, smallSpec } from "../support/jobs/job-cluster.ts";
-import { importEngineImage, newestEngine } from "../support/members/engines.ts";
+import { scheduleOnlyOn, startTwoNodes } from "../support/kubernetes/two-nodes.ts";
+import { newestEngine } from "../support/members/engines.ts";
 import { condition, testedCluster } from "../support/members/jet-clusters.ts";
-import { installOperator } from "../support/operator/operator-release.ts";
 import { runPlugin } from "../support/operator/plugin-from-source.ts";
 
 // Use this lane's spare cluster, because the test needs a second node.
@@ -25,17 +25,7 @@ const spec = { ...smallSpec(newestEngine), backup: { schedule: "Never" } };
 const stock = { entries: 1_000, length: 100 };
 const statuses = (now: JetCluster) => [condition(now, "LosslessReady")?.status, condition(now, "BackedUp")?.status];
 
-async function scheduleOnlyOn(node: { readonly name: string }): Promise<void> {
-  for (const { name } of [first, second]) await clusterHost.kubectl([name === node.name ? "uncordon" : "cordon", name]);
-}
-
-beforeAll(async () => {
-  await down({ purge: true }, console.log);
-  await up({ nodes: 2 }, console.log);
-  await scheduleOnlyOn(first);
-  await installOperator({ name: "lost-volume-node", watches: [namespace] });
-  await importEngineImage(newestEngine);
-});
+beforeAll(() => startTwoNodes({ name: "lost-volume-node", watches: [namespace] }));
 afterAll(() => down({ purge: true }, console.log));
 
 test("the status doubts the volume after the member has moved, until a backup to a new one", async () => {
