@@ -6724,10 +6724,11 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, delete]
-  # A rolling update deletes pods one at a time so that they are recreated from the new template.
+  # A rolling update deletes pods one at a time so that they are recreated from the new template. The operator records a
+  # member's zone and public address on its pod, and annotates the pod so that the kubelet updates its mounted files at once.
   - apiGroups: [""]
     resources: [pods]
-    verbs: [list, watch, delete]
+    verbs: [list, watch, patch, delete]
   # OwnerReferencesPermissionEnforcement requires this for changing the owner of a JetJob's ledger.
   - apiGroups: [""]
     resources: [configmaps]

@@ -6778,10 +6778,11 @@ rules:
   - apiGroups: [networking.k8s.io]
     resources: [networkpolicies]
     verbs: [get, list, watch, create, patch, delete]
-  # A rolling update deletes pods one at a time so that they are recreated from the new template.
+  # A rolling update deletes pods one at a time so that they are recreated from the new template. The operator records a
+  # member's zone and public address on its pod, and annotates the pod so that the kubelet updates its mounted files at once.
   - apiGroups: [""]
     resources: [pods]
-    verbs: [list, watch, delete]
+    verbs: [list, watch, patch, delete]
   # The operator writes the certificates of spec.tls. An admission policy confines these verbs to its own Secrets. Never add
   # patch, whose errors can reveal any Secret before that policy is asked.
   - apiGroups: [""]

@@ -98,13 +98,12 @@ rbac:
   create: true
   # Adds JetClusters and JetJobs to the built-in view, edit and admin roles. You need permission to create ClusterRoles.
   aggregate: true
-  # Allows the operator to read a member's node and label the pod with its zone. Required for spec.zoneAware before
+  # Allows the operator to read a member's node, which has its zone and address. Required for spec.zoneAware before
   # Kubernetes 1.35, and for spec.externalAccess.nodeAddress: ExternalIP. Creates a ClusterRole, even if
   # scope.namespaces is set. Without it, spec.backup.autoRestore does not restore after pods have moved to other nodes,
   # and clients stay locked out until you decide.
   nodes: false
-  # Required for spec.externalAccess. Allows the operator to annotate a member's pod with its public address and to
-  # delete the Service of a member that was removed.
+  # Required for spec.externalAccess. Allows the operator to delete the Service of a member that was removed.
   externalAccess: false
   # Allows the operator to delete ConfigMaps. It never does, but an API server with the admission plugin
   # OwnerReferencesPermissionEnforcement, as on OpenShift, requires the permission for changing a ConfigMap's owner.

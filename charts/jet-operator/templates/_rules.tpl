@@ -22,16 +22,11 @@ that it owns. The rules for the two kinds themselves are generated into _kind-ru
 - apiGroups: [networking.k8s.io]
   resources: [networkpolicies]
   verbs: [get, list, watch, create, patch, delete]
-# A rolling update deletes pods one at a time so that they are recreated from the new template.
+# A rolling update deletes pods one at a time so that they are recreated from the new template. The operator records a
+# member's zone and public address on its pod, and annotates the pod so that the kubelet updates its mounted files at once.
 - apiGroups: [""]
   resources: [pods]
-  verbs: [list, watch, delete]
-{{- if or .Values.rbac.nodes .Values.rbac.externalAccess }}
-# The operator records a member's zone and public address on its pod.
-- apiGroups: [""]
-  resources: [pods]
-  verbs: [patch]
-{{- end }}
+  verbs: [list, watch, patch, delete]
 {{- if .Values.rbac.externalAccess }}
 # The operator deletes the Services of removed members, because load balancers cost money.
 - apiGroups: [""]

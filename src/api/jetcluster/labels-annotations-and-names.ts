@@ -67,6 +67,8 @@ export const annotation = {
   ipFamily: `${group}/ip-family`,
   /** On pods whose member has TLS. */
   tls: `${group}/tls`,
+  /** On running pods: a change of it makes the kubelet update their mounted files at once. */
+  filesChangedAt: `${group}/files-changed-at`,
   /** On the StatefulSet: the cluster name that the members use. It differs from the spec until a change is applied. */
   clusterName: `${group}/cluster-name`,
   /** On the StatefulSet: the maps that have a MapStore in the running members' configuration, as JSON. */

@@ -13,6 +13,7 @@ import type { PerObjectState } from "../../runtime/per-object-state.ts";
 import { ProgressTracker } from "../../runtime/progress-tracker.ts";
 import { createRejectedWrites, type RejectedWrite } from "../../runtime/rejected-write-backoff.ts";
 import { createStatusCache } from "../../runtime/status-writer.ts";
+import type { FileRefreshState } from "./apply/refresh-mounted-files.ts";
 import type { EnginePollingState } from "./engine-polling.ts";
 import type { LoadSamplingState } from "./load/sample-job-load.ts";
 import type { SplitReportState } from "./loss/add-split-reports.ts";
@@ -43,6 +44,7 @@ export interface PerClusterState
     MemoryState,
     NetworkState,
     TlsState,
+    FileRefreshState,
     ProgressState,
     StandbyRestoreState,
     WarningEventState,

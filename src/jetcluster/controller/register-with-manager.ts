@@ -88,11 +88,12 @@ function enqueueClustersWithJetJobs({ jetClusters }: Caches, enqueue: Controller
 }
 
 /** The connections of the JetJob controller get their certificates from here too. */
-function tlsSource({ client, config }: ControllerContext, { pods, configMaps }: Caches): TlsSource {
+function tlsSource({ client, config, logger }: ControllerContext, { pods, configMaps }: Caches): TlsSource {
   const credentials = createOperatorCredentials(pods);
   chooseTlsWith(credentials.lookUp);
   return createTlsSource({
     client,
+    log: logger,
     configMaps,
     credentials,
     rootKey: createRootKeySource(client, config.leaderElection),

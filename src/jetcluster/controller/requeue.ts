@@ -4,6 +4,7 @@ import type { Observation } from "../core/model/observation.ts";
 import { observedLedger } from "../core/model/observed-ledger.ts";
 import { withRejectedWrites } from "../core/plan/step/block-on-rejected-writes.ts";
 import type { Step } from "../core/plan/step/step.ts";
+import { millisUntilFileRefresh } from "./apply/refresh-mounted-files.ts";
 import { pollDelayForWait } from "./engine-polling.ts";
 import type { ClusterReconcileResult } from "./health-poller.ts";
 import type { Observer } from "./observe/observer.ts";
@@ -41,7 +42,11 @@ export function computeRequeue(
   }
   if (isJobListUnconfirmed(finished) || areJetJobsLoading(observation) || mapRestoreToBegin(state, observation))
     return { requeueAfterMillis: progressRequeueMillis };
-  const dueInMillis = Math.min(millisUntilWindow(finished), millisUntilSettled(observation));
+  const dueInMillis = Math.min(
+    millisUntilWindow(finished),
+    millisUntilSettled(observation),
+    millisUntilFileRefresh(state, observation.now),
+  );
   const isDone = step.kind === "done" && state.rejectedWrites.current().length === 0;
   const cluster = { ...observation.cluster, ...(publishedStatus && { status: publishedStatus }) };
   const resyncMillis = isDone ? computeResyncInterval({ ...observation, cluster }, status) : undefined;

@@ -183,6 +183,9 @@ export const collectionTiming = {
 /** How long the LimitRanges and quotas of a namespace are reused. There is doubt while a pod is refused or missing. */
 export const namespaceLimitsTiming = { usualMillis: 300_000, inDoubtMillis: 15_000 };
 
+/** The patches that make the kubelet update a pod's mounted files. After the last one, it does that by itself. */
+export const fileRefreshTiming = { pausesMillis: [2_000, 4_000, 8_000, 16_000, 32_000], requestMillis: 2_000 };
+
 export const tlsTiming = {
   /** How often the members' reports are read, and an idle cluster's Secrets are looked for. */
   idleMillis: 300_000,

@@ -51,13 +51,6 @@ const mistakes: readonly (readonly [
 ])[] = [
   ["a field that pods do not have", { podTemplate: { spec: { hostAlias: [] } } }, "hostAlias", "spec.podTemplate", 0],
   ["a value of another type", { podTemplate: { spec: { schedulerName: 7 } } }, "schedulerName", "spec.podTemplate", 0],
-  [
-    "outside access without the right for it",
-    { externalAccess: { type: "NodePort" } },
-    "cannot patch",
-    "rbac.externalAccess",
-    0,
-  ],
   ["a jar with another checksum", { classPath: [wrongJar] }, "sha256", "spec.classPath", 1],
   ["a sidecar that ends", sidecar({ command: ["sh", "-c", "exit 3"] }), "exit code 3", "spec.podTemplate", 1],
   [

@@ -56,7 +56,7 @@ const requiredPermissions = (namespace: string): Permission[] => [
   ].flatMap((resource) => permissionsOn(resource, namespace, "get", "list", "watch", "create", "patch")),
   ...permissionsOn("networkpolicies.networking.k8s.io", namespace, "delete"),
   ...permissionsOn("configmaps", namespace, "delete"),
-  ...permissionsOn("pods", namespace, "list", "watch", "delete"),
+  ...permissionsOn("pods", namespace, "list", "watch", "patch", "delete"),
   ...permissionsOn("persistentvolumeclaims", namespace, "list", "watch", "create", "patch"),
   ...permissionsOn("jobs.batch", namespace, "get", "list", "watch", "create", "delete"),
   ...permissionsOn("cronjobs.batch", namespace, "get", "list", "watch", "create", "patch", "delete"),
@@ -73,7 +73,7 @@ const dangerousPermissions = (namespace: string): Permission[] => [
   ...permissionsOn("pods/portforward", namespace, "create"),
   ...permissionsOn("pods/ephemeralcontainers", namespace, "patch", "update"),
   ...permissionsOn("pods/eviction", namespace, "create"),
-  ...permissionsOn("pods", namespace, "create", "patch", "update", "deletecollection"),
+  ...permissionsOn("pods", namespace, "create", "update", "deletecollection"),
   ...permissionsOn("statefulsets.apps", namespace, "delete", "deletecollection", "update"),
   ...permissionsOn("persistentvolumeclaims", namespace, "deletecollection", "update"),
   ...permissionsOn("jetclusters.jet-operator.io", namespace, "create", "delete", "deletecollection", "update"),
@@ -167,8 +167,8 @@ describe("an operator for named namespaces", () => {
 });
 
 test.each([
-  ["nodes", ["patch pods shop", "get nodes "]],
-  ["externalAccess", ["patch pods shop", "delete services shop"]],
+  ["nodes", ["get nodes "]],
+  ["externalAccess", ["delete services shop"]],
 ])("rbac.%s adds %j and no other denied permission", async (value, added) => {
   const name = value.toLowerCase();
   await install(name, "cluster-wide", `--set=fullnameOverride=${name},rbac.${value}=true`);

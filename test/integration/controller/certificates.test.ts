@@ -51,6 +51,7 @@ function startOperator(name: string, lease = "jet-operator", overrides: Partial<
   let elapsed = 0;
   const source = createTlsSource({
     client: { ...client, ...overrides },
+    log: { info() {} },
     configMaps: { get: () => cached as never },
     rootKey: createRootKeySource(client, { namespace: "jet-operator", name: lease }),
     credentials: { set() {} },

@@ -60,8 +60,7 @@ export const kubernetesReasons = {
   PlacementUnknown: {
     resolution: "NeedsUser",
     meaning: "The operator cannot determine a pod's zone or public address.",
-    advice:
-      "Follow the message. Usually a node lacks its zone label or address, or the chart needs `rbac.nodes` or `rbac.externalAccess`.",
+    advice: "Follow the message. Usually a node lacks its zone label or address, or the chart needs `rbac.nodes`.",
   },
   PodsLeaving: {
     resolution: "Transient",

@@ -13,6 +13,7 @@ import type { Informer } from "../../../kube/cache/informer.ts";
 import type { KubeClient } from "../../../kube/client/client.ts";
 import { createApplier } from "../../../kube/client/server-side-apply.ts";
 import { ApiError, ConflictError } from "../../../kube/errors.ts";
+import type { Logger } from "../../../observability/logger.ts";
 import { tlsSecret } from "../../core/desired/tls/tls-secret.ts";
 import { type ClusterContext, clusterContext } from "../../core/model/cluster-context.ts";
 import { clientAccess } from "../../core/model/membership/when-clients-may-connect.ts";
@@ -32,6 +33,7 @@ import { knownAuthorities, nextQuietSince, nextTlsSettings } from "../../core/mo
 import type { TlsFacts } from "../../core/model/tls/tls-facts.ts";
 import { readTlsRecord, type TlsRecord } from "../../core/model/tls/tls-record.ts";
 import { ledgerReadable, notPaused } from "../../core/plan/checks/preconditions.ts";
+import { type FileRefreshState, refreshMountedFiles } from "../apply/refresh-mounted-files.ts";
 import type { MemberPortState } from "../network/test-member-port.ts";
 import { tlsTiming } from "../timing.ts";
 import { type Authority, openAuthority } from "./certificate-authority.ts";
@@ -39,7 +41,7 @@ import type { OperatorCredentials } from "./operator-credentials.ts";
 import type { RootKeySource } from "./root-key.ts";
 import { deleteSecret, hasSecret, putRecord, putSecret, type TlsWriter } from "./write-tls-objects.ts";
 
-export interface TlsState extends MemberPortState {
+export interface TlsState extends MemberPortState, FileRefreshState {
   readonly expectations: Expectations;
   tls?: Memory | undefined;
 }
@@ -74,6 +76,7 @@ export interface TlsSource {
 
 export interface TlsDependencies {
   readonly client: KubeClient;
+  readonly log: Pick<Logger, "info">;
   readonly configMaps: Pick<Informer<V1ConfigMap>, "get">;
   readonly rootKey: RootKeySource;
   readonly credentials: Pick<OperatorCredentials, "set">;
@@ -161,7 +164,20 @@ async function synchronize(pass: Pass): Promise<TlsFacts | undefined> {
     if (written) state.expectations.expect(written);
   });
   if (problem !== undefined) return { ...before, problem };
-  return isFinished ? undefined : { ...before, record: next, problem: memory.secretProblem };
+  if (isFinished) return undefined;
+  await refreshSettings(pass, { ...before, record: next });
+  return { ...before, record: next, problem: memory.secretProblem };
+}
+
+/** A member that has started since the change, and has not reported yet, most likely has it. */
+function refreshSettings({ deps, state, context, writer }: Pass, tls: TlsFacts & { record: TlsRecord }) {
+  const { generation } = tls.record;
+  const pods = podsBehind(context, tls).filter(
+    ({ name, startedAt = 0 }) => tls.reports.has(name) || startedAt < generation,
+  );
+  const { namespace } = context.cluster.metadata;
+  const refresh = { subject: "tls", version: String(generation), namespace, pods, now: context.now };
+  return refreshMountedFiles({ ...deps, signal: writer.signal }, state, refresh);
 }
 
 /** A deletion needs the Secrets for its last save, unless the garbage collector is already deleting or orphaning the children. */

@@ -96,7 +96,7 @@ export const placementRejectionKey = (pod: string, what: Placement) => `Placemen
 const remedies: Record<Placement, string> = {
   zone: `give nodes the label ${label.zone}, and before Kubernetes 1.35 set rbac.nodes to true in the operator's Helm values; or remove spec.zoneAware`,
   "public-address":
-    "set rbac.externalAccess to true in the operator's Helm values, and for nodeAddress ExternalIP rbac.nodes, " +
+    "let the operator patch pods, and for nodeAddress ExternalIP set rbac.nodes to true in its Helm values, " +
     "with nodes that have such an address; or change spec.externalAccess",
 };
 
