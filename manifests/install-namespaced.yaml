@@ -5951,7 +5951,7 @@ spec:
                   required:
                     - token
                   x-kubernetes-validations:
-                    - rule: has(self.snapshot) != (has(self.empty) && self.empty)
+                    - rule: "(has(self.snapshot) ? 1 : 0) + (has(self.empty) && self.empty ? 1 : 0) == 1"
                       message: "exactly one of snapshot and empty: true must be given"
                   x-kubernetes-map-type: atomic
                   properties:

@@ -1,5 +1,6 @@
 /** Puts all small rows of the matrix on one cluster, and checks them across any operation. */
 
+import { startFromPatch } from "../../src/api/jetjob/start-from.ts";
 import { testedJob } from "../e2e/support/jobs/jet-jobs.ts";
 import type { EngineVersion } from "../e2e/support/members/engines.ts";
 import type { TestedCluster } from "../e2e/support/members/jet-clusters.ts";
@@ -127,7 +128,7 @@ export class SmallRows implements Disposable {
           deployMillis,
         );
         // An earlier restore of the job may have set a snapshot.
-        await patchJob(job, this.#target, { startFrom: { snapshot: null, empty: true, token: "1" } });
+        await patchJob(job, this.#target, { startFrom: startFromPatch({ empty: true, token: "1" }) });
       }
       // The check reports a job that does not run, without hiding the others.
       await jetJob.ready(deployMillis).catch(console.error);

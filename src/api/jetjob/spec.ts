@@ -1,28 +1,11 @@
 import * as z from "zod";
-import { atomicMap, listSet, rules, text } from "../common/reusable-field-schemas.ts";
+import { listSet, rules, text } from "../common/reusable-field-schemas.ts";
 import { maxNameLength, namePattern } from "../common/validation-limits.ts";
 import { acceptFindings } from "./findings.ts";
 import { kafka } from "./kafka.ts";
 import { pod } from "./preparation-pod.ts";
 import { config, jar, sql } from "./program.ts";
-
-const startFrom = z
-  .object({
-    snapshot: text(253, "^[!-~]+$")
-      .describe("Name of an exported snapshot in the cluster, such as one from status.snapshotCopies.")
-      .exactOptional(),
-    empty: z.boolean().describe("Set it to true to start without state.").exactOptional(),
-    token: text(63).describe("Any text. Change it to start from the same state again."),
-  })
-  .meta({
-    description:
-      "Replaces the job's state, once for each value of this field. Output that the job has produced since that state is produced again.",
-    ...atomicMap,
-    ...rules({
-      rule: "has(self.snapshot) != (has(self.empty) && self.empty)",
-      message: "exactly one of snapshot and empty: true must be given",
-    }),
-  });
+import { startFrom } from "./start-from.ts";
 
 const upgrade = z
   .object({

@@ -48,11 +48,7 @@ const rejected: readonly (readonly [description: string, spec: Json, message: st
   ],
   ["a short checksum", { jar: { url, sha256: "abc" } }, "spec.jar.sha256"],
   ["a class name with a slash", { jar: { ...jar, mainClass: "com/example/Fraud" } }, "spec.jar.mainClass"],
-  [
-    "startFrom without a state",
-    { jar, startFrom: { token: "1" } },
-    "exactly one of snapshot and empty: true must be given",
-  ],
+  ["startFrom without a state", { jar, startFrom: { token: "1" } }, "and empty: true must be given"],
   [
     "startFrom with two states",
     { jar, startFrom: { token: "1", snapshot: "a", empty: true } },

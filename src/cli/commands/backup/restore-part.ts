@@ -8,6 +8,7 @@ import { findCondition } from "../../../api/common/condition-and-blocker-entries
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation, asUserEdit, childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
+import { startFromPatch } from "../../../api/jetjob/start-from.ts";
 import { partialRestoreFacts } from "../../../jetcluster/core/model/archive/partial-restore.ts";
 import { backupFacts } from "../../../jetcluster/core/model/archive/read-archive-pvc-and-jobs.ts";
 import {
@@ -249,7 +250,7 @@ async function formatResult(
   // A JetJob applies each value of startFrom only once.
   const startFrom = { snapshot: target, token: (await offeredToken(session, part.as, target)) ?? `restored-${now}` };
   if (json) return formatJson({ ...common, job: part.name, startFrom });
-  const patch = shellQuote(JSON.stringify({ spec: { startFrom: { ...startFrom, empty: null } } }));
+  const patch = shellQuote(JSON.stringify({ spec: { startFrom: startFromPatch(startFrom) } }));
   const why = session.plugin(`why ${name} -n ${namespace}`);
   const decision = mayRepairJob(cluster, part)
     ? `JetJobs wait for your decision about the cluster's loss: ${why}\n`

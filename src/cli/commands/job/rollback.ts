@@ -1,4 +1,5 @@
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import { startFromPatch } from "../../../api/jetjob/start-from.ts";
 import type { JobLedger } from "../../../jetjob/core/ledger/ledger.ts";
 import { requestedRevision } from "../../../jetjob/core/model/requested-revision.ts";
 import { previousRevision } from "../../../jetjob/core/plan/rollout/late-rollback.ts";
@@ -74,7 +75,10 @@ export function planRollback(jetJob: JetJob, ledger: JobLedger | undefined, stat
   if (state === "current" && jetJob.spec.upgrade.mode === "FromScratch")
     throw refusal("spec.upgrade.mode is FromScratch, which would discard the current state; set it to KeepState first");
   // The `startFrom` of a revision that was rolled back is unused, so it would replace the current state.
-  const start = state === "previous" ? { startFrom } : requested?.startFrom !== undefined && { startFrom: null };
+  const start =
+    state === "previous" && startFrom
+      ? { startFrom: startFromPatch(startFrom) }
+      : requested?.startFrom !== undefined && { startFrom: null };
   return { number, patch: { ...patch, ...start } };
 }
 

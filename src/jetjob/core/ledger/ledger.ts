@@ -13,7 +13,7 @@ import type { Program } from "../model/program.ts";
 import { migrateLedger } from "./migrate.ts";
 
 /** The version of the ledger and of its stamp. A change of either shape raises it, and adds a step to migrate.ts. */
-export const jobLedgerVersion = 7;
+export const jobLedgerVersion = 8;
 
 /** The key of the ConfigMap that holds the ledger as JSON. */
 export const ledgerKey = "ledger";

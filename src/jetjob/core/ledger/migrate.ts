@@ -29,13 +29,19 @@ type Version6 = z.output<typeof version6>;
 /** @returns the ledger in today's shape, which the caller validates. Anything but an earlier ledger is returned as it is. */
 export function migrateLedger(stored: unknown): unknown {
   const { data } = version6.safeParse(stored);
-  return data ? toVersion7(data) : stored;
+  return toVersion8(data ? toVersion7(data) : stored);
 }
 
 /** A stamp had no version before 7. Its fields have kept their shape, because the members' agents read some of them. */
 export function migrateStamp(stored: unknown): unknown {
   const { data } = z.looseObject({ v: z.never().optional() }).safeParse(stored);
-  return data ? { ...data, v: 7 } : stored;
+  return toVersion8(data ? { ...data, v: 7 } : stored);
+}
+
+/** Version 8 only adds optional fields, for the forms of `spec.startFrom` that an older operator would misread. */
+function toVersion8(stored: unknown): unknown {
+  const { data } = z.looseObject({ v: z.literal(7) }).safeParse(stored);
+  return data ? { ...data, v: 8 } : stored;
 }
 
 function toVersion7({ restart, job, rollout, kafka = {}, seeks, ...unchanged }: Version6) {

@@ -4,7 +4,7 @@ import { labelOfSnapshot } from "../../../api/jetjob/snapshot-request.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { programHash, programOf } from "../model/program.ts";
-import { restartHash } from "../model/requested-revision.ts";
+import { restartHash, startFromIdentity } from "../model/requested-revision.ts";
 import { type JobLedger, jobLedgerVersion, unknownProgram } from "./ledger.ts";
 
 /**
@@ -38,7 +38,7 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
     programs,
     job: { id, revision, startedFrom, ...(status.phase === "Completed" && { completed: true }) },
     // Applying `startFrom` a second time would discard state, whereas a new token is easy to set.
-    usedStartFrom: spec.startFrom && [contentHash(spec.startFrom)],
+    usedStartFrom: spec.startFrom && [startFromIdentity(spec.startFrom)],
     copies: recoverCopies(jetJob, now),
     namedSnapshots: status.snapshotCopies?.filter((name) => labelOfSnapshot(jetJob.metadata.name, name)),
     history: revisions.map((entry) => ({

@@ -2,6 +2,7 @@
 
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
+import type { StartFrom } from "../../../api/jetjob/start-from.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import type { JobLedger, Start } from "../ledger/ledger.ts";
 import { type Program, programHash, programOf } from "./program.ts";
@@ -23,7 +24,7 @@ export interface RequestedRevision {
 export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger): RequestedRevision {
   const program = programOf(spec);
   const hash = programHash(program);
-  const given = spec.startFrom && contentHash(spec.startFrom);
+  const given = spec.startFrom && startFromIdentity(spec.startFrom);
   const startFrom = given !== undefined && !ledger.usedStartFrom?.includes(given) ? given : undefined;
   // Ledgers store this hash, so a field that is not set must not change it.
   const acceptances = [withoutDroppedRow(metadata.annotations?.[annotation.accept]), ...(spec.acceptFindings ?? [])];
@@ -44,6 +45,11 @@ export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger)
     isRejected: ledger.rejected?.request === request && !predatesRestart(ledger, ledger.rejected.revision),
     differs: !isSameProgram || startFrom !== undefined || restarts,
   };
+}
+
+/** Returns the hash by which a value counts as used. Ledgers store it, so it must never change for an existing form. */
+export function startFromIdentity(startFrom: StartFrom): string {
+  return contentHash(startFrom);
 }
 
 /** Whether a stable job is to be replaced, and nothing has been tried yet. A refused revision is not pending. */

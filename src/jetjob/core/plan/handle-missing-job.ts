@@ -111,7 +111,7 @@ function bestRemainingStart(context: JobContext) {
     const others = restored.filter((name) => name !== snapshot);
     const choice = others.length > 0 ? `; name ${others.join(" or ")} instead if that is newer` : "";
     return {
-      source: { snapshot, empty: null },
+      source: { snapshot },
       effect: `starts from ${described}, and repeats the output since then${choice}`,
     };
   };
@@ -120,7 +120,7 @@ function bestRemainingStart(context: JobContext) {
   );
   if (copy) return from(copy.name, `the copy of ${copy.at}`);
   if (restored[0]) return from(restored[0], `the snapshot ${restored[0]}`);
-  return { source: { snapshot: null, empty: true }, effect: "starts without state" };
+  return { source: { empty: true }, effect: "starts without state" };
 }
 
 /**

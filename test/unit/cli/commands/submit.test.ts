@@ -401,7 +401,7 @@ describe("the rollout", () => {
   });
 
   test("prints the edit of the manifest beside a patch of startFrom", async () => {
-    const startFrom = { snapshot: "it's {1}", empty: null, token: "2" };
+    const startFrom = { snapshot: "it's {1}", token: "2" };
     const command = patchJobCommand(existing({}), { startFrom, suspend: false });
     existing(
       { jar: { image: "a" } },

@@ -52,7 +52,7 @@ export function ledgerConfigMap({ metadata, spec }: JetJob, fields: Partial<JobL
     takesSnapshots: spec.config?.processingGuarantee !== "None",
   };
   const ledger: JobLedger = {
-    ...{ v: 7, restart: { kind: "Settled" }, epoch: 20, lastRevision: 4, programs: { [revision.hash]: program } },
+    ...{ v: 8, restart: { kind: "Settled" }, epoch: 20, lastRevision: 4, programs: { [revision.hash]: program } },
     ...{ job: { id: jobId, revision, verified: true }, stable: revision, ...fields },
   };
   const ownerReferences = [{ kind: "JetJob", name: metadata.name, uid: metadata.uid, controller: true }];

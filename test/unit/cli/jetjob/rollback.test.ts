@@ -50,7 +50,7 @@ test.each([
 ])("--state=%s also undoes the spec of a later revision that was rolled back", async (state, start) => {
   const spec = { jar: { ...jar, path: "/b.jar" }, startFrom: { empty: true, token: "1" } };
   const { request } = requestedRevision(jetJob("fraud", {}, spec), {
-    v: 7,
+    v: 8,
     restart: { kind: "Settled" },
     epoch: 1,
     lastRevision: 5,

@@ -129,7 +129,7 @@ test("a suspended JetJob is resumed", () => {
 test("a spec that was rolled back does not run again, but another one does", async () => {
   const edited = jetJob("fraud", {}, newJar);
   const { request } = requestedRevision(edited, {
-    v: 7,
+    v: 8,
     restart: { kind: "Settled" },
     epoch: 1,
     lastRevision: 0,

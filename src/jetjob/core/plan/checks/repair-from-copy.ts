@@ -25,7 +25,7 @@ export function repairFromCopy(context: JobContext): Remedy[] | undefined {
   // A `startFrom` that is pending or was rolled back is the user's own decision, or this repair that has not helped.
   if (!source || requestedRevision(jetJob, ledger).startFrom !== undefined) return undefined;
   const { name, namespace } = jetJob.metadata;
-  const startFrom = { snapshot: namedSnapshot(name, source.id), empty: null, token: `repair-${ledger.lastRevision}` };
+  const startFrom = { snapshot: namedSnapshot(name, source.id), token: `repair-${ledger.lastRevision}` };
   const delay = jetJob.spec.suspend && active ? "; the damaged job is replaced only when spec.suspend is false" : "";
   const action = `restore only this job from ${source.id}, so the maps stay as they are and the job repeats its output since ${source.at}${delay}`;
   const restore = restoreJobCommand({ namespace, name: jetJob.spec.cluster }, source.id, name);

@@ -76,7 +76,7 @@ function snapshotDamaged(context: JobContext, observed: string): JobBlocker {
       { action: "set spec.startFrom to one of status.snapshotCopies" },
       patchSpec(jetJob, "start the job without state", {
         ...(jetJob.spec.suspend && { suspend: false }),
-        startFrom: { snapshot: null, empty: true, token: String(ledger.epoch) },
+        startFrom: { empty: true, token: String(ledger.epoch) },
       }),
     ],
   };

@@ -3,10 +3,9 @@
  * value from one that was used long ago, so it keeps the state and asks.
  */
 
-import { contentHash } from "../../../../lib/hash.ts";
 import { type JobLedger, unknownProgram } from "../../ledger/ledger.ts";
 import type { JobContext } from "../../model/job-context.ts";
-import { requestedRevision } from "../../model/requested-revision.ts";
+import { requestedRevision, startFromIdentity } from "../../model/requested-revision.ts";
 import { withUsed } from "../rollout/verify.ts";
 import { patchSpec } from "../step/kubectl-commands.ts";
 import { type JobBlocker, type JobStep, record } from "../step/step.ts";
@@ -21,7 +20,7 @@ export function withDoubtfulStartFrom({ jetJob, ledger, active }: JobContext): P
 
 export function startFromIsNew({ jetJob, ledger }: JobContext): JobBlocker | undefined {
   const { startFrom } = jetJob.spec;
-  if (!startFrom || contentHash(startFrom) !== ledger.doubtfulStartFrom) return undefined;
+  if (!startFrom || startFromIdentity(startFrom) !== ledger.doubtfulStartFrom) return undefined;
   const question = {
     check: "StateWouldBeDropped",
     observed:

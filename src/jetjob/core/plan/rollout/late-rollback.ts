@@ -61,7 +61,7 @@ export function previousRevision(jetJob: JetJob, ledger: JobLedger) {
   // An uploaded JAR is deleted together with the copy.
   const source = history.find(({ revision }) => revision.number === number)?.source;
   const patch = copy === undefined && source?.startsWith(uploadPrefix) ? undefined : patchOfSpec(jetJob, ledger);
-  const startFrom = copy === undefined ? undefined : { snapshot: copy, empty: null, token: `undo-revision-${by}` };
+  const startFrom = copy === undefined ? undefined : { snapshot: copy, token: `undo-revision-${by}` };
   return { number, by, patch, copy, startFrom };
 }
 

@@ -26,7 +26,7 @@ describe("reading a ledger", () => {
   });
 
   test("recognizes a newer version whatever its content", () => {
-    expect(readJobLedger('{"v":8,"job":8}')).toEqual({ kind: "tooNew", version: 8 });
+    expect(readJobLedger('{"v":99,"job":8}')).toEqual({ kind: "tooNew", version: 99 });
   });
 
   test("ignores a field that a newer operator has added", () => {

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { startFromPatch } from "../../../../../src/api/jetjob/start-from.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { blockerOf, type Change, created, failed, jar, sql } from "../job-fixture.ts";
 import { commands, settle } from "../run-planner.ts";
@@ -15,7 +16,7 @@ const aDay = { seconds: 25 * 3_600 };
 
 test("a revision that fails on its first input gets a command that restores the program and the state", () => {
   const failing = fail(upgraded, 1);
-  expect(patchOf(failing)).toEqual({ jar: { image: jar(1).image }, startFrom: { ...startFrom, empty: null } });
+  expect(patchOf(failing)).toEqual({ jar: { image: jar(1).image }, startFrom: startFromPatch(startFrom) });
   expect(commands(failing, { spec: { jar: jar(1), startFrom } })).toContain("Submit 3 from fraud.r2");
 });
 

@@ -138,7 +138,7 @@ describe("a stamp", () => {
     '"job":{"id":"job-8","revision":{"number":2,"hash":"12","takesSnapshots":true},"startFrom":"f0","clusterId":"c1","verified":true}}';
 
   test("of a newer operator holds back the JetJob, which could otherwise start without its state", () => {
-    const engine = { stamp: readJobStamp('{"v":8,"job":8}') };
+    const engine = { stamp: readJobStamp('{"v":99,"job":8}') };
     expect(commands(recreated(stable), { engine })).toEqual(["wait LedgerTooNew"]);
     expect(commands(created, { engine })).toEqual(["wait LedgerTooNew"]);
   });
@@ -151,7 +151,7 @@ describe("a stamp", () => {
     expect(formatJobStamp(ledgerOf(upgraded))).not.toContain("example.com");
     expect(readJobStamp(stored.replace('"hash"', '"pinnedImage":"other","hash"'))).toEqual({
       kind: "stamp",
-      stamp: { ...JSON.parse(stored), v: 7 },
+      stamp: { ...JSON.parse(stored), v: 8 },
     });
   });
 });
