@@ -42,7 +42,7 @@ export function findRisks(cluster: JetCluster): Condition[] {
   return (status?.conditions ?? []).filter((condition) => {
     if (progressConditionTypes.includes(condition.type)) return isUnprotected(condition);
     if (problemConditionTypes.includes(condition.type))
-      return condition.type === "BackedUp" && hasNotice(cluster, "BackupAdvised");
+      return condition.type === "BackedUp" && (hasNotice(cluster, "BackupAdvised") || hasNotice(cluster, "KeyMissing"));
     return reportsProblem(condition) || hasHighQuorum(condition) || condition.reason === "ArchiveVolumeUnavailable";
   });
 }

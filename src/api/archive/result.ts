@@ -33,6 +33,8 @@ const archiveResultSchema = z.object({
   jobsLeftOut: z.int().min(0).optional(),
   /** The name of the key, if the copy is encrypted. */
   encryptedWith: z.string().optional(),
+  /** After a backup or its upload: the retained copies that no key of the Secret opens, and the names of their keys. */
+  locked: z.object({ copies: z.int().min(1), keys: z.array(z.string()) }).optional(),
   /** The size of the files on the volume. */
   storedBytes: z.number().min(0).optional(),
   /** The file size of each older archive that remains on the volume, newest first. */

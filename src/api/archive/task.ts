@@ -187,6 +187,8 @@ const uploading = {
 const upload = z.strictObject({
   kind: z.literal("upload"),
   ...uploading,
+  /** The upload needs no key. It only reports the retained copies that none of them opens. */
+  ...withKeys,
   noted: spared.noted,
   /** The mount path of the volume, or its directory of backups. */
   directory: field.directory,

@@ -79,6 +79,10 @@ export const warningReasons = {
     meaning: "A job's queues are full, but it has no watermark that shows whether it is catching up.",
     advice: "Nothing, if it is a batch job or has a backlog. Otherwise, see [Load signals](monitoring.md#what-to-do).",
   },
+  BackupOutdated: {
+    meaning: "Backups exist, but a recovery would not reflect the last stop, restore or `startFrom`.",
+    advice: "Wait for the upload or the schedule, or [make a backup now](backup-and-recovery.md#making-a-backup-now).",
+  },
   BackupOverdue: {
     meaning: "A scheduled time has passed without a good backup, for example because a quota refuses the Job.",
     advice:
@@ -194,8 +198,7 @@ export const warningReasons = {
       "Add nodes and restart the members. To prevent it, use anti-affinity as in [production.yaml](../../examples/production.yaml).",
   },
   NoBackupYet: {
-    meaning:
-      "No backup has been made or has reached `spec.backup.to` yet, or a recovery would not reflect the last stop, restore or `startFrom`.",
+    meaning: "No backup has been made or has reached `spec.backup.to` yet.",
     advice: "Wait for the upload or the schedule, or [make a backup now](backup-and-recovery.md#making-a-backup-now).",
   },
   NoRangeAdmitted: {

@@ -20,6 +20,8 @@ export type NoticeCode =
   | "ClaimStillNeeded"
   /** A loss can be repaired by restoring only jobs. */
   | "JobRepair"
+  /** BackedUp names retained copies whose key is no longer in the Secret. */
+  | "KeyMissing"
   /** The extent of a loss has not been checked yet. */
   | "LossUnchecked"
   /** That repair has steps that no JetJob's command covers. */

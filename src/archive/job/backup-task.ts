@@ -1,9 +1,11 @@
 import { uncheckedKinds } from "../../api/jetcluster/unchecked-kinds.ts";
 import { formatCount } from "../../lib/format-numbers.ts";
 import { keyForNewCopy } from "../encryption/admit-copy.ts";
+import { findLockedCopies } from "../encryption/find-locked-copies.ts";
 import { journalKind } from "../format/journal-encoding.ts";
 import { type Manifest, totalStoredBytes } from "../format/manifest.ts";
 import { copyRunningCluster } from "../save/live-backup.ts";
+import { listVolume } from "../volume/volume-catalog.ts";
 import { countLanes, type LaneCount } from "../worker/count-lanes.ts";
 import { startLanes } from "../worker/lane-threads.ts";
 import { acquireLock } from "./backup-lock.ts";
@@ -66,7 +68,8 @@ async function writeBackup(
       return manifest;
     },
   });
-  return withLimit(dropped.length > 0 ? { ...saved, dropped } : saved, lanes);
+  const locked = key && (await findLockedCopies(await listVolume(policy.volume).catch(() => []), task.encryption));
+  return withLimit({ ...saved, ...locked, ...(dropped.length > 0 && { dropped }) }, lanes);
 }
 
 /** A default backup needs a second lane only to copy a job's snapshot before the next one replaces it. */

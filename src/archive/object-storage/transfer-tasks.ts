@@ -7,6 +7,7 @@ import type { Copy } from "../../copies/catalog.ts";
 import { chooseInsteadOfBucket } from "../../copies/choose.ts";
 import { newestComplete, selectGeneration } from "../command/select-generation.ts";
 import { admitCopy } from "../encryption/admit-copy.ts";
+import { findLockedCopies } from "../encryption/find-locked-copies.ts";
 import { ArchiveError } from "../format/errors.ts";
 import type { Manifest } from "../format/manifest.ts";
 import { type ArchiveJobResult, buildJobResult, truncateToBytes } from "../job/build-job-result.ts";
@@ -49,17 +50,24 @@ export async function uploadFrom(storage: Storage, task: Task<"upload">, signal:
     marks: incompleteMark(task.incompleteMaps),
     onlyEncrypted: task.onlyEncrypted,
   });
-  const inherited = (await listVolume(volumeRoot(directory))).map(({ nonce }) => nonce);
+  const onVolume = await listVolume(volumeRoot(directory));
+  const inherited = onVolume.map(({ nonce }) => nonce);
   const uploader = { uid: uploaded.manifest.cluster.uid, createdAt: task.createdAt, inherited };
   const { copies, rival } = await settleUpload(storage, chosen.nonce, uploader, signal);
-  let removed = 0;
+  let removed: readonly number[] = [];
   const notRemoved = await tryCleanup(async () => {
     const removal = await pruneBucket(copies, chosen.nonce, { keep, keepDays, noted, pinned }, signal);
-    removed = removal.removed.length;
+    removed = removal.removed;
     if (removal.problem) throw removal.problem;
     await removeUnusedMarks(storage, signal);
   });
-  return { ...transferResult(storage, uploaded, startedAt), removed, ...noteFields(rival, notRemoved ?? notAborted) };
+  const retained = copies.filter(({ kind, number }) => kind !== "backup" || !removed.includes(number));
+  return {
+    ...transferResult(storage, uploaded, startedAt),
+    removed: removed.length,
+    ...noteFields(rival, notRemoved ?? notAborted),
+    ...(await findLockedCopies([...onVolume, ...retained], task.encryption)),
+  };
 }
 
 /** @throws ArchiveError, UsageError */

@@ -1,4 +1,4 @@
-/** Takes an encrypted backup of a real member through a real S3 server into another member. */
+/** Takes encrypted copies of a real member through a real S3 server and Azurite into another member. */
 
 import { join } from "node:path";
 import { CreateBucketCommand, GetObjectCommand, ListObjectsV2Command } from "@aws-sdk/client-s3";
@@ -12,7 +12,9 @@ import { naming } from "../../naming.ts";
 import { everythingIn, mountKeys, newKey } from "../../unit/archive/encryption-fixture.ts";
 import { bucketAt } from "../../unit/archive/object-storage/run-command.ts";
 import { startCluster, type TestCluster } from "../engine/members.ts";
+import { freePort } from "../free-port.ts";
 import { archiveVolumes, memberAddresses } from "./archives.ts";
+import { azureAccount, startAzurite } from "./azurite.ts";
 import { createJobControl, readSampleCounts, waitForHigherCounts } from "./jobs.ts";
 import { startObjectStore, storeCredentials } from "./object-store.ts";
 import { nonce, readReport, startArchiveProgram, type TaskFields } from "./program.ts";
@@ -97,6 +99,9 @@ test("an encrypted backup shows no password, and only its key restores it, whole
   expect(await run({ ...one, part: "job", name: "counts", encryption: rotated, target: "state" })).toContain(
     "PartRestored",
   );
+  const dropped = mountKeys(scratch, { "key-2": newKey() });
+  const next = copyIn(await runOn("backup", source, volume, { keep: 2, nonce: "f".repeat(16), encryption: dropped }));
+  expect(next).toMatchObject({ encryptedWith: "key-2", locked: { copies: 1, keys: ["key-1"] } });
   await source[Symbol.asyncDispose]();
 
   const download = { kind: "download", bucket, directory: join(newVolume, "backups"), owner } as const;
@@ -112,4 +117,58 @@ test("an encrypted backup shows no password, and only its key restores it, whole
   await createJobControl(target).resume("counts");
   await waitForHigherCounts(target, password, restored);
   expect(printed).not.toContain(password);
+}, 300_000);
+
+test("an encrypted migration reaches Azure, and another cluster starts from it with the key under another name", async () => {
+  process.env["AZURE_STORAGE_KEY"] = azureAccount.key;
+  using volumes = archiveVolumes();
+  const [volume, newVolume, scratch] = [volumes.next(), volumes.next(), volumes.next()];
+  const terminationMessagePath = join(scratch, "result");
+  async function run(task: TaskInput) {
+    const options = { signal: AbortSignal.timeout(120_000), addresses: podOrLoopbackAddresses() };
+    await runProgram(taskArguments(task), {
+      ...options,
+      output: { print() {}, printError() {} },
+      terminationMessagePath,
+    });
+    return readReport(terminationMessagePath);
+  }
+  const key = newKey();
+  const encryption = mountKeys(scratch, { "key-1": key });
+  await using azurite = await startAzurite();
+  await using cluster = await startCluster({ version: "5.7.0", size: 1, partitions: 13 });
+  const member = cluster.members[0]!;
+  await member.command(`fill ${password} 500 100`);
+
+  const source = {
+    address: memberAddresses(cluster)[0]!.host,
+    clusterName: cluster.name,
+    healthPort: await freePort(),
+  };
+  const migration = { kind: "migrate", ...source, directory: volume, owner, uid: "u", nonce } as const;
+  expect(await run({ ...migration, encryption: mountKeys(scratch, {}) })).toContain("EncryptionKey");
+  const report = await run({ ...migration, encryption });
+  expect(copyIn(report), report).toMatchObject({ encryptedWith: "key-1", migration: { version: "5.7.0" } });
+  expect(everythingIn(volume).includes(password)).toBe(false);
+
+  const bucket = { location: "azure://shop/backups/shop/orders", endpoint: azurite.endpoint };
+  const upload = { kind: "upload", bucket, directory: join(volume, "backups"), onlyEncrypted: true } as const;
+  expect(await run(upload)).toContain("azure://");
+  const blobs = await Array.fromAsync(azurite.container.listBlobsFlat());
+  expect(blobs.length).toBeGreaterThan(2);
+  for (const { name } of blobs)
+    expect((await azurite.container.getBlobClient(name).downloadToBuffer()).includes(password), name).toBe(false);
+
+  const ownKeys = mountKeys(scratch, { theirs: key, own: newKey() });
+  const download = { kind: "download", bucket, directory: join(newVolume, "backups"), owner } as const;
+  for (const lacking of [undefined, mountKeys(scratch, { own: newKey() })])
+    expect(await run({ ...download, encryption: lacking })).toContain("EncryptionKey");
+  const { generation, digest } = copyIn(await run({ ...download, encryption: ownKeys }))!;
+  await cluster[Symbol.asyncDispose]();
+  await using target = await startCluster({ version: "5.7.0", size: 1, partitions: 13 });
+  const place = { volume: newVolume, terminationMessagePath };
+  const fields = { generation, digest, encryption: ownKeys, asSnapshots: true };
+  const { ended, output } = await startArchiveProgram("restore", target, place, fields);
+  expect(await ended, output.join("")).toBe(0);
+  expect(await target.members[0]!.command(`right ${password} 100`)).toBe("500");
 }, 300_000);

@@ -1,7 +1,7 @@
 /** Follows encrypted copies through the volume, the bucket and the users' commands. */
 
 import { randomBytes } from "node:crypto";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -227,6 +227,21 @@ describe("a bucket", () => {
     expect(await runCommand(store.endpoint, "download", "--directory", await freshVolume(parent))).toMatchObject({
       code: 0,
     });
+  });
+
+  test("reports the retained copies that no key of the Secret opens, and still receives the new one", async () => {
+    const { bucket } = await startBucket();
+    const { directory } = await savedVolume(keys);
+    const upload = async (encryption: Encryption) =>
+      (await runTask({ kind: "upload", bucket, directory, encryption })).result;
+    await upload(keys);
+    await save(directory, rotated);
+    const dropped = mountKeys(parent, { "key-2": second });
+    const locked = { copies: 1, keys: ["key-1"] };
+    expect(await upload(dropped)).toMatchObject({ generation: 2, locked });
+    rmSync((await listVolume(directory)).find(({ number }) => number === 1)!.directory, { recursive: true });
+    expect(await upload(dropped)).toMatchObject({ locked });
+    expect(await upload(mountKeys(parent, { renamed: first, "key-2": second }))).not.toHaveProperty("locked");
   });
 
   test("receives no plain copy, and one that someone else has put there is not restored unasked", async () => {

@@ -18,6 +18,7 @@ import { childMetadata } from "../labels-annotations-and-owner.ts";
 import { podAdmission } from "../pod/shared-scheduling-and-security.ts";
 import { type ArchiveStep, archivePod, backupDirectory } from "./archive-pod.ts";
 import { bucketSettings } from "./bucket-settings-and-mounts.ts";
+import { encryptionFields } from "./encryption-keys.ts";
 import { rateLimit, saving, uploading } from "./fields-from-spec.ts";
 
 /** February 30, which never occurs. Kubernetes requires a schedule even for a CronJob that is only started manually. */
@@ -99,6 +100,7 @@ function backupSteps(context: DesiredContext, source: BackupSource): [...Archive
     kind: "upload",
     ...uploading(context, bucketSettings(context.cluster, storage)),
     ...retention(context, source),
+    ...encryptionFields(context.cluster),
     directory: backupDirectory,
     takeOver: source.takeOver,
     incompleteMaps: source.incompleteMaps,

@@ -29,9 +29,18 @@ export function withholdsUploads({ cluster, ledger }: ClusterAndLedger): boolean
   return ledger?.trialOf !== undefined && isInCurrentBucket(cluster, ledger.trialOf);
 }
 
+/** A copy from before the encryption would show its passwords in the bucket, which the user has turned it on to prevent. */
+export function withholdsPlainCopy({ cluster, ledger }: ClusterAndLedger): boolean {
+  const copy = lastGoodCopy(ledger);
+  const { encryption } = cluster.spec.losslessRestart.archive;
+  if (!copy || !encryption || encryption.allowUnencrypted) return false;
+  return copy.encryptedWith === undefined && isMissingFromBucket(cluster, copy);
+}
+
 function copyForBucket(context: ClusterAndLedger): Archive | undefined {
   const copy = lastGoodCopy(context.ledger);
   if (!context.cluster.spec.backup?.to || !usesArchive(context) || !copy || withholdsUploads(context)) return undefined;
+  if (withholdsPlainCopy(context)) return undefined;
   return copy.doubtful || copy.lacks || copy.unreadable !== undefined ? undefined : copy;
 }
 
@@ -76,7 +85,7 @@ export function copyMissedByRecovery(context: ClusterAndLedger): Archive | undef
   const { ledger, cluster } = context;
   if (!cluster.spec.backup?.to || !usesArchive(context)) return undefined;
   const lastGood = lastGoodCopy(ledger);
-  if (dueUpload(context) || isPassedOver(ledger)) return lastGood;
+  if (dueUpload(context) || withholdsPlainCopy(context) || isPassedOver(ledger)) return lastGood;
   return [lastGood, ledger?.archive].find((copy) => copy && copy.location === undefined && !isVolumeDeleted(copy));
 }
 

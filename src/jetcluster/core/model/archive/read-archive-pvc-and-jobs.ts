@@ -106,7 +106,7 @@ export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobFacts
   const hasFailedForGood = jobFailure(job) !== undefined;
   // The copy on the volume is valid even if the upload to the bucket fails.
   const { result } = reportOf(copied);
-  const { location, notRemoved, otherWriter } = (sent && reportOf(sent).result) ?? {};
+  const { location, notRemoved, otherWriter, locked } = (sent && reportOf(sent).result) ?? {};
   const isDone = newest
     ? [copied, sent ?? copied].every(({ state }) => state === "Succeeded")
     : jobCondition(job, "Complete");
@@ -117,7 +117,7 @@ export function backupFacts(job: V1Job, pods: readonly V1Pod[]): ArchiveJobFacts
     // Every pod waits briefly for its node and volume, so waiting is not reported as a problem with the backup.
     problem: hasFailedForGood && !isDone ? work.problem : undefined,
     ...(!isDone && newestFirst.map(failedStep).find(Boolean)),
-    result: result && { ...result, ...(location !== undefined && { location, notRemoved, otherWriter }) },
+    result: result && { ...result, ...(location !== undefined && { location, notRemoved, otherWriter, locked }) },
     ...pendingStart(job, newest),
     ...silence(newest),
     ...scheduling(job),

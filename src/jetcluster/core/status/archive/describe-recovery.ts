@@ -1,10 +1,17 @@
 /** Says what a recovery would return now, from the volume and from the bucket. */
 
+import { encryptionField } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import { type Archive, archiveName } from "../../ledger/archive-record-schema.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
 import { isPassedOver } from "../../ledger/upload-record.ts";
 import { isInCurrentBucket } from "../../messages/lost-volume-advice.ts";
-import { type DueUpload, dueUpload, isMissingFromBucket, withholdsUploads } from "../../model/archive/due-upload.ts";
+import {
+  type DueUpload,
+  dueUpload,
+  isMissingFromBucket,
+  withholdsPlainCopy,
+  withholdsUploads,
+} from "../../model/archive/due-upload.ts";
 import { isUpload } from "../../model/archive/find-archive-job.ts";
 import { isHealthy } from "../../plan/checks/cluster-health.ts";
 import type { Assessment } from "../condition-inputs.ts";
@@ -91,6 +98,7 @@ function findBucketBehind(assessment: Assessment): BucketBehind | undefined {
   const { at, location } = ledger?.inBucket ?? {};
   const due = dueUpload(context);
   if (due && due.kind !== "Check") return behindUntilUpload(assessment, due);
+  if (withholdsPlainCopy(context)) return behindPlainCopy(assessment);
   if (uploadElsewhere(assessment)) {
     const sentence = bucketReturns(`${noKnownCopy}, because the last one is outside spec.backup.to, in ${location}`);
     return { sentence, backUp: "Now" };
@@ -100,6 +108,13 @@ function findBucketBehind(assessment: Assessment): BucketBehind | undefined {
   if (!returnsOtherCopy(assessment)) return undefined;
   const sentence = bucketReturns(at === undefined ? noKnownCopy : `the state of ${at}`);
   return { sentence, backUp: ledger?.loss || withholdsUploads(context) ? undefined : "Now" };
+}
+
+function behindPlainCopy(assessment: Assessment): BucketBehind {
+  const at = uploadElsewhere(assessment) ? undefined : assessment.ledger?.inBucket?.at;
+  const cause = `the latest copy is from before the encryption, and is uploaded only if you set ${encryptionField}.allowUnencrypted`;
+  const sentence = bucketReturns(`${at === undefined ? noKnownCopy : `the state of ${at}`}, because ${cause}`);
+  return { sentence, backUp: assessment.ledger?.loss ? undefined : "Now" };
 }
 
 function behindUntilUpload(assessment: Assessment, due: DueUpload): BucketBehind {

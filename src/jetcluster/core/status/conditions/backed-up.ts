@@ -25,6 +25,7 @@ import { backupBlocker, defaultBackupsLackVolume } from "../../plan/checks/archi
 import { backupNameFree } from "../../plan/checks/preconditions.ts";
 import { backUpNow, describeRecovery, returnsOtherCopy, uploadElsewhere } from "../archive/describe-recovery.ts";
 import { describeIncompleteMap } from "../archive/incomplete-map.ts";
+import { describeLockedCopies } from "../archive/locked-copies.ts";
 import { overdueBackup } from "../archive/overdue-backup.ts";
 import { sharedPrefixAdvice } from "../archive/shared-prefix.ts";
 import { describeUndoneRollback } from "../archive/undone-rollback.ts";
@@ -36,7 +37,7 @@ const type = "BackedUp";
 
 /** Backups continue after the interrupted restore of a map, because all other data needs them, but they lack its entries. */
 export function backedUp(assessment: Assessment): ConditionResult {
-  const result = assessBackups(assessment);
+  const result = withLockedCopies(assessment, assessBackups(assessment));
   const incomplete = describeIncompleteMap(assessment.context);
   if (!incomplete) return result;
   const { map, ...obstacle } = incomplete;
@@ -44,6 +45,12 @@ export function backedUp(assessment: Assessment): ConditionResult {
   if (result.status === "False")
     return withNotices({ ...result, message: `${result.message} ${obstacleMessage(obstacle)}` }, [notice]);
   return { type, status: "False", reason: "RestoreFailed", ...reporting(obstacle), notices: [notice] };
+}
+
+/** The newest copy can be restored, so a missing key of earlier ones does not change the status. */
+function withLockedCopies({ context }: Assessment, result: ConditionResult): ConditionResult {
+  const locked = describeLockedCopies(context);
+  return locked ? withNotices({ ...result, message: `${result.message} ${locked}` }, [{ code: "KeyMissing" }]) : result;
 }
 
 /** Reports whether a good copy exists that is as recent as the schedule promises, and the time of that copy. */
@@ -103,7 +110,12 @@ function assessNewestBackup(assessment: Assessment, newestBackupText: string): C
   const obstacle = obstacleToNextBackup(assessment, kept);
   if (obstacle) return { type, ...obstacle, message: `${newestBackupText} ${obstacle.message}` };
   if ((due || returnsOtherCopy(assessment)) && kept?.status !== "False")
-    return { type, status: "Unknown", reason: "NoBackupYet", message: newestBackupText };
+    return {
+      type,
+      status: "Unknown",
+      reason: ledger?.inBucket ? "BackupOutdated" : "NoBackupYet",
+      message: newestBackupText,
+    };
   return kept;
 }
 
@@ -158,7 +170,7 @@ function keptUnlessOutdated(assessment: Assessment, newest: string): ConditionRe
   if (!describeUndoneRollback(assessment.context))
     return { type, status: "True", reason: "BackupKept", message: newest };
   const message = `${newest} When you have checked the result, ${backUpNow(assessment)}.`;
-  return { type, status: "Unknown", reason: "NoBackupYet", message, notices: [{ code: "BackupAdvised" }] };
+  return { type, status: "Unknown", reason: "BackupOutdated", message, notices: [{ code: "BackupAdvised" }] };
 }
 
 function lackingJournals(context: Assessment["context"], newest: string): ConditionResult | undefined {

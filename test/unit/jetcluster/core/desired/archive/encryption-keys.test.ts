@@ -38,15 +38,15 @@ test.each(tasks)("a task of kind $kind gets the keys and the recorded digests", 
   expect(pod.volumes).toContainEqual(volume);
 });
 
-test("a scheduled backup gets the keys, and an upload only the order to refuse plain copies", () => {
+test("a scheduled backup gets the keys, and the upload of a stop only the order to refuse plain copies", () => {
   const backup = helperPod(context, "backup").spec!;
-  expect(taskOf(backup.initContainers![0])).toMatchObject({ encryption });
-  expect(backup.initContainers![0]!.volumeMounts).toContainEqual(mount);
-  const catchUp = archiveJob(context, { run, task: { kind: "catch-up", nonce } }).spec!.template.spec!;
-  for (const { containers } of [backup, catchUp]) {
-    expect(taskOf(containers[0])).toMatchObject({ onlyEncrypted: true });
-    expect(containers[0]!.volumeMounts).not.toContainEqual(mount);
+  for (const container of [...backup.initContainers!, ...backup.containers]) {
+    expect(taskOf(container)).toMatchObject({ encryption });
+    expect(container.volumeMounts).toContainEqual(mount);
   }
+  const catchUp = archiveJob(context, { run, task: { kind: "catch-up", nonce } }).spec!.template.spec!;
+  for (const { containers } of [backup, catchUp]) expect(taskOf(containers[0])).toMatchObject({ onlyEncrypted: true });
+  expect(catchUp.containers[0]!.volumeMounts).not.toContainEqual(mount);
   const allowing = helperPod(withEncryption({ allowUnencrypted: true }), "backup").spec!;
   expect(taskOf(allowing.containers[0])).not.toHaveProperty("onlyEncrypted");
 });

@@ -64,7 +64,7 @@ test("records a JetJob's rollback once, and reports it while the JetJobs are unk
   expect(ledger.partialRollback).toEqual(partialRollback);
   expect(ledgerAfter(cluster(ledger, rolledBack))).toBeUndefined();
   expect(statusOf(cluster(ledger, { jetJobs: loading })).condition("BackedUp")).toMatchObject({
-    reason: "NoBackupYet",
+    reason: "BackupOutdated",
     message: naming("JetJob fraud", at(5), "kubectl jet backup create orders -n shop"),
   });
 });
