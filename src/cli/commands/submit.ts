@@ -14,10 +14,16 @@ import { UsageError } from "../errors.ts";
 import { objectTitle, readCluster } from "../fetch-clusters.ts";
 import { requireClusterAccepts, requireNoTwin } from "../submit/check-cluster.ts";
 import { parseGuarantee } from "../submit/convert-sql-script.ts";
-import { followRollout } from "../submit/follow-rollout.ts";
+import { followRollout, RolloutFailed } from "../submit/follow-rollout.ts";
 import { previewOffline, previewOnServer } from "../submit/preview-submissions.ts";
 import { readSubmissions, type Submission } from "../submit/read-submissions.ts";
-import { countWarnings, describeState, describeUntestedUpgrade, newWarnings } from "../submit/summarize-rollout.ts";
+import {
+  countWarnings,
+  describeState,
+  describeUntestedUpgrade,
+  newWarnings,
+  withoutObstacles,
+} from "../submit/summarize-rollout.ts";
 import { uploadJar } from "../submit/upload-jar.ts";
 import { checkWrite, writeJetJob } from "../submit/write-jet-job.ts";
 import { formatJson } from "../terminal-output-formatting.ts";
@@ -231,8 +237,7 @@ async function deploy(
       continue;
     }
     const rollout = followRollout(session, written, terminal, timeoutMillis);
-    const lasting = (await rollout.then(listWarnings, () => [])).map((text) => `Warning: ${text}`);
-    for (const warning of new Set([...(await newWarnings(session, name, warnings)), ...lasting]))
+    for (const warning of await warningsOfRollout(rollout, () => newWarnings(session, name, warnings)))
       terminal.printError(`${printableText(warning)}\n`);
     const result = await rollout;
     const summary = [describeUntestedUpgrade(written.job, result), describeState(written.job, result)];
@@ -241,6 +246,13 @@ async function deploy(
     jobs.push(result);
   }
   return jobs;
+}
+
+async function warningsOfRollout(rollout: Promise<JetJob>, readEvents: () => Promise<string[]>): Promise<string[]> {
+  const outcome = await rollout.then(listWarnings, (error: unknown) => (error instanceof RolloutFailed ? error : []));
+  const events = await readEvents();
+  if (outcome instanceof RolloutFailed) return withoutObstacles(events, outcome.job);
+  return [...new Set([...events, ...outcome.map((text) => `Warning: ${text}`)])];
 }
 
 function formatObjects(objects: readonly object[], format: "yaml" | "json"): string {

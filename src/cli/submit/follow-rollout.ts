@@ -20,6 +20,16 @@ const intervalMillis = 500;
 /** A running operator reacts within a second, and a new leader takes over well within this time. */
 const unseenMillis = 60_000;
 
+/** A rollout has failed, and its obstacles are printed. */
+export class RolloutFailed extends Refused {
+  readonly job: JetJob;
+
+  constructor(job: JetJob, failure: string) {
+    super(`${objectTitle(job)} ${failure}`);
+    this.job = job;
+  }
+}
+
 /**
  * @returns the JetJob once it runs, has completed or is suspended as its spec asks
  * @throws Refused, after printing the obstacles
@@ -90,5 +100,5 @@ function explainFailure(session: Session, terminal: Terminal, job: JetJob, failu
   for (const { since: _, ...obstacle } of findJetJobObstacles(job)) {
     terminal.printError(formatObstacle(terminal, job, withConnectionFlags(session, job, obstacle), 0));
   }
-  return new Refused(`${objectTitle(job)} ${failure}`);
+  return new RolloutFailed(job, failure);
 }

@@ -4,6 +4,7 @@ import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { ApiError } from "../../kube/errors.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
 import { resources } from "../../kube/resource-types.ts";
+import { findJetJobObstacles } from "../../views/jet-job-summaries.ts";
 import type { KubeEvent } from "../../views/kubernetes-events.ts";
 import { occurrenceCount } from "../../views/kubernetes-events.ts";
 import type { Session } from "../api-server-session.ts";
@@ -55,4 +56,20 @@ export async function newWarnings(
 ): Promise<string[]> {
   const counts = [...(await countWarnings(session, name))];
   return counts.filter(([text, count]) => count > (before.get(text) ?? 0)).map(([text]) => text);
+}
+
+/** An event is cut at another length than the status, so only the beginnings are compared. */
+const comparedLength = 200;
+
+/**
+ * Drops the warnings that only repeat the error of an obstacle. One failure causes several events.
+ * @anyText
+ */
+export function withoutObstacles(warnings: readonly string[], job: JetJob): string[] {
+  const seen = findJetJobObstacles(job).map(({ observed }) => observed);
+  const lastError = job.status?.lastError?.message.slice(0, comparedLength);
+  const errors = seen.map((text) =>
+    lastError && text.includes(lastError) ? lastError : text.slice(0, comparedLength),
+  );
+  return warnings.filter((warning) => !errors.some((error) => warning.includes(error)));
 }

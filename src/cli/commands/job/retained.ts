@@ -15,6 +15,7 @@ import type { Session } from "../../api-server-session.ts";
 import { defineCommand } from "../../command-definition.ts";
 import { Refused } from "../../errors.ts";
 import { parseJetJobName } from "../../jetjob/fetch-jet-jobs.ts";
+import { locateRetainedState } from "../../jetjob/locate-retained-state.ts";
 import { printEditResult } from "../../print-patch-result.ts";
 import { formatJson, formatTable } from "../../terminal-output-formatting.ts";
 
@@ -28,17 +29,28 @@ export const retainedList = defineCommand({
   accepts: { allNamespaces: true, json: true },
   async run({ terminal, json, allNamespaces, connect }) {
     const session = connect();
-    const retained = await listRetained(session, allNamespaces ? {} : { namespace: session.namespace });
-    const rows = retained.map(({ namespace, name, cluster, revision = "", jobId = "", snapshots }) =>
-      [namespace, name, cluster, String(revision), jobId, snapshots.join(", ")].map((text) => printableText(text)),
+    const retained = [];
+    for (const found of await listRetained(session, allNamespaces ? {} : { namespace: session.namespace })) {
+      const { suspendedJobId: _, snapshots, ...fields } = found;
+      const state = await locateRetainedState(session, found);
+      retained.push({ ...fields, snapshots, state });
+    }
+    const rows = retained.map(({ namespace, name, cluster, revision = "", jobId = "", snapshots, state }) =>
+      [namespace, name, cluster, String(revision), jobId, snapshots.join(", "), state].map((text) =>
+        printableText(text),
+      ),
     );
-    const header = ["NAMESPACE", "JETJOB", "CLUSTER", "REVISION", "JOB ID", "COPIES"];
+    const header = ["NAMESPACE", "JETJOB", "CLUSTER", "REVISION", "JOB ID", "COPIES", "STATE"];
     if (json) await terminal.print(formatJson({ retained }));
     else if (rows.length === 0) terminal.printError("No deleted JetJob has kept its state.\n");
     else await terminal.print(formatTable(terminal, [header, ...rows]));
+    if (!json && retained.some(({ state }) => state === "Gone")) terminal.printError(goneNotice);
     return 0;
   },
 });
+
+const goneNotice =
+  "Gone: the cluster no longer has the job, so only a backup can bring it back. kubectl jet retained delete removes the entry.\n";
 
 export const retainedDelete = defineCommand({
   name: "retained delete",
@@ -78,6 +90,7 @@ interface RetainedState {
   readonly jobName: string | undefined;
   readonly revision: number | undefined;
   readonly jobId: string | undefined;
+  readonly suspendedJobId: string | undefined;
   readonly snapshots: readonly string[];
 }
 
@@ -96,9 +109,9 @@ function readRetained({ metadata = {}, data }: V1ConfigMap): RetainedState[] {
   const namespace = metadata.namespace ?? "";
   const name = metadata.labels?.[jobLabel.job] ?? "";
   const snapshots = [...namedSnapshots, ...copies.flatMap((copy) => (copy.discarded ? [] : copy.name))];
-  return cluster === undefined
-    ? []
-    : [{ namespace, name, cluster, jobName, revision: (job ?? saved)?.revision?.number, jobId: job?.id, snapshots }];
+  const revision = (job ?? saved)?.revision?.number;
+  const ids = { jobId: job?.id, suspendedJobId: job?.completed ? undefined : job?.id };
+  return cluster === undefined ? [] : [{ namespace, name, cluster, jobName, revision, ...ids, snapshots }];
 }
 
 /** The JetJob has its finalizer from the start, so that it can be deleted at once. Its statement is never prepared. */

@@ -34,7 +34,7 @@ ${choices}.`,
     const session = call.connect();
     const seen = await readJetJob(session, name);
     const reading = await readLedger(session, seen);
-    const { number, patch } = planRollback(seen, reading.kind === "ledger" ? reading.ledger : undefined, state);
+    const { title, patch } = planRollback(seen, reading.kind === "ledger" ? reading.ledger : undefined, state);
     const edit = await editJetJob(session, name, (job) => {
       if (job.metadata.generation !== seen.metadata.generation)
         throw new Refused(`${objectTitle(job)} has just been edited; try again`);
@@ -44,7 +44,7 @@ ${choices}.`,
       `Make the same change in your manifest, or applying it upgrades the job again: ${JSON.stringify({ spec: patch })}`,
       `To follow the rollout: ${session.kubectl(`kubectl wait jetjob ${name} -n ${session.namespace} --for=condition=Ready --timeout=10m`)}`,
     ];
-    return printEditResult(call, { ...edit, message: `return to the program of revision ${number} requested`, notes });
+    return printEditResult(call, { ...edit, message: `return to the program of ${title} requested`, notes });
   },
 });
 
@@ -56,18 +56,18 @@ export function planRollback(jetJob: JetJob, ledger: JobLedger | undefined, stat
     throw refusal("its spec is not the revision that runs; wait for the rollout, or apply the previous manifest");
   const previous = ledger && previousRevision(jetJob, ledger);
   if (!previous) throw refusal("no previous program is recorded; apply the manifest that you want");
-  const { number, patch, copy, startFrom } = previous;
+  const { number, title, patch, copy, startFrom } = previous;
   if (!patch) {
     const withState =
       copy === undefined
         ? ""
         : `; to go back to its state too, add spec.startFrom: {snapshot: ${copy}, token: back-to-${number}}`;
     throw refusal(
-      `the program of revision ${number} is not kept, because it is large, has other mappings, may have a password, ` +
+      `the program of ${title} is not kept, because it is large, has other mappings, may have a password, ` +
         `or its JAR is gone; apply its manifest${withState}`,
     );
   }
-  if (state === undefined) throw refusal(`nothing was changed; to return to revision ${number}, choose: ${choices}`);
+  if (state === undefined) throw refusal(`nothing was changed; to return to ${title}, choose: ${choices}`);
   if (state === "previous" && !startFrom)
     throw refusal(
       "the copy from before the upgrade is gone; the option --job of backup restore can bring its state back",
@@ -79,7 +79,7 @@ export function planRollback(jetJob: JetJob, ledger: JobLedger | undefined, stat
     state === "previous" && startFrom
       ? { startFrom: startFromPatch(startFrom) }
       : requested?.startFrom !== undefined && { startFrom: null };
-  return { number, patch: { ...patch, ...start } };
+  return { number, title, patch: { ...patch, ...start } };
 }
 
 /** Replaces only the fields of the spec that change, so that their managers keep the others. */

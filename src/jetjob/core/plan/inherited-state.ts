@@ -35,6 +35,13 @@ export function isDeletedProgram({ jetJob, ledger }: Recorded, revision: Revisio
   return isInherited(ledger, revision) && revision?.hash !== programHash(programOf(jetJob.spec));
 }
 
+/** Whether a revision was that of a deleted JetJob with another program. It answers also before this JetJob's first effect. */
+export function isOfDeletedJetJob(context: Recorded, revision: number | undefined): boolean {
+  const { jetJob, ledger } = context;
+  const { inherited } = ledger.jetJobUid === jetJob.metadata.uid ? ledger : { ...ledger, ...inherit(context) };
+  return inherited !== undefined && revision !== undefined && revision <= inherited.upTo;
+}
+
 function isInherited({ inherited }: JobLedger, revision: Revision | undefined): boolean {
   return inherited !== undefined && revision !== undefined && revision.number <= inherited.upTo;
 }

@@ -7,6 +7,7 @@ import { type JobContext, jobContext } from "../model/job-context.ts";
 import type { JobObservation, Preparation } from "../model/observation.ts";
 import type { Program } from "../model/program.ts";
 import { type Acceptances, acceptancesOn, isFindingAccepted } from "../plan/checks/findings-accepted.ts";
+import { findLoss } from "../plan/handle-missing-job.ts";
 import { type JobEffect, type JobEvent, warning } from "../plan/step/step.ts";
 
 type ConnectorWarning = JobEvent & { readonly message: string };
@@ -66,15 +67,15 @@ export function describeSkippingSources(
 }
 
 /** A failure alone does not count, because the job is resumed and then resolves its own transactions. */
-function leavesJobWithoutFinalSnapshot(
-  { ledger, cluster, jetJob, active, owned }: JobContext,
-  effect: JobEffect,
-): boolean {
+function leavesJobWithoutFinalSnapshot(context: JobContext, effect: JobEffect): boolean {
+  const { ledger, cluster, jetJob, active, owned } = context;
+  // The deletion of the previous JetJob has suspended its job, or has warned.
+  if (ledger.awaitsState && !active) return false;
   const hasFailed = owned?.status === "SUSPENDED" && owned.error !== undefined;
   if (effect.kind === "SuspendForcefully") return true;
   if (effect.kind === "CreateHelper") return effect.task.task !== "copy";
   if (effect.kind === "Cancel") return hasFailed || owned?.status !== "SUSPENDED";
-  if (effect.kind === "RemoveFinalizer") return hasFailed;
+  if (effect.kind === "RemoveFinalizer") return hasFailed || (ledger.retainedIn !== undefined && !!findLoss(context));
   if (effect.kind !== "WriteLedger" || effect.ledger.job?.id === ledger.job?.id) return false;
   // The job is gone. It was lost, unless a rollout has canceled it or an engine upgrade has saved it.
   const wasSaved = cluster.awaitingResubmission.some(({ name }) => name === jobNameOf(jetJob));

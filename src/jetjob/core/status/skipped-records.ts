@@ -8,6 +8,7 @@ import { parseLines, summarizeLines } from "../../../hazelcast/kafka/kafka-recor
 import { formatCount } from "../../../lib/format-numbers.ts";
 import { withoutSecrets } from "../../../lib/mask-secrets.ts";
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
+import { isOfDeletedJetJob } from "../plan/inherited-state.ts";
 import type { ProgressInputs } from "./job-progress.ts";
 
 type Skipped = NonNullable<JetJobStatus["skipped"]>[number];
@@ -16,7 +17,8 @@ const amount = z.int().min(0);
 const lineSchema = z.object({ source: z.string(), offset: amount, lastOffset: amount, records: amount });
 
 /** A report ends with its job and with a stop of the cluster, so the status keeps what it has seen. */
-export function skippedRecords({ observation, owned }: ProgressInputs): Skipped[] {
+export function skippedRecords({ observation, ledger, owned }: ProgressInputs): Skipped[] {
+  if (isOfDeletedJetJob({ jetJob: observation.jetJob, ledger }, ledger.job?.revision.number)) return [];
   const reported = parseLines(owned?.details?.kafka?.skipped, lineSchema).flatMap(([key, line]) => {
     const [, topic, partition] = /^([\w.-]{1,249})\/(\d{1,9})\//.exec(key) ?? [];
     const source = truncateText(withoutSecrets(line.source), statusLimit.name);

@@ -12,6 +12,7 @@ import { deletionPolicyInEffect } from "../model/deletion-policy.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";
 import { isRevisionPending } from "../model/requested-revision.ts";
 import { acceptancesOn } from "../plan/checks/findings-accepted.ts";
+import { isOfDeletedJetJob } from "../plan/inherited-state.ts";
 import { pendingSeek } from "../plan/kafka-requests.ts";
 import type { JobBlocker, JobStep } from "../plan/step/step.ts";
 import { jobConditions } from "./conditions.ts";
@@ -49,6 +50,7 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     phase,
     ...(jobStatus && { jobStatus }),
     ...describeLedger(ledger),
+    ...describeLastError(observation, ledger),
     ...(isRevisionPending(jetJob, ledger) && { revisionPending: true }),
     ...describeWarnings(job, lastSnapshot),
     ...(kafkaRetention && { kafkaRetention }),
@@ -100,7 +102,6 @@ function describeLedger({
   copies = [],
   namedSnapshots = [],
   usedStartFrom = [],
-  lastError,
   rollout,
 }: JobLedger): JetJobStatus {
   const current = job ?? history[0];
@@ -127,17 +128,16 @@ function describeLedger({
     ...(current && { jobId: current.id, revision: current.revision.number, programHash: current.revision.hash }),
     ...(current && { restarts: job?.restarts ?? 0 }),
     ...(packages && { packages }),
-    ...(lastError && {
-      lastError: {
-        at: apiTime(lastError.at),
-        revision: lastError.revision,
-        message: truncateText(lastError.message, statusLimit.text),
-      },
-    }),
     ...(revisions.length > 0 && { revisions }),
     ...(replacement && { stateReplacedAt: apiTime(replacement.submittedAt) }),
     ...(snapshotCopies.length > 0 && { snapshotCopies: snapshotCopies.slice(-statusLimit.jobs) }),
   };
+}
+
+function describeLastError({ jetJob }: JobObservation, ledger: JobLedger): JetJobStatus {
+  if (!ledger.lastError || isOfDeletedJetJob({ jetJob, ledger }, ledger.lastError.revision)) return {};
+  const { at, revision, message } = ledger.lastError;
+  return { lastError: { at: apiTime(at), revision, message: truncateText(message, statusLimit.text) } };
 }
 
 function describeWarnings(job: ProgressInputs, lastSnapshot: JetJobStatus["lastSnapshot"]): JetJobStatus {

@@ -368,6 +368,31 @@ describe("the rollout", () => {
     expect((await submit("totals.sql", sink)).errors).toBe("Warning: InputMayBeSkipped: text\n");
   });
 
+  test("prints the error of a failed rollout once, although several events repeat it", async () => {
+    const lastError = { at: since, revision: 2, message: "no such table" };
+    const blockedBy = [{ ...rolledBack.blockedBy![0]!, observed: "revision 2 was rolled back: no such table" }];
+    existing({ jar: { image: "a" } }, ready, { ...rolledBack, blockedBy, lastError });
+    const next = api.whileWaiting;
+    const messages = {
+      JobFailed: "job 1 failed: no such table",
+      NotStable: "no such table",
+      InputMayBeSkipped: "other",
+    };
+    api.whileWaiting = () => {
+      next();
+      api.objects["events"] = Object.entries(messages).map(([reason, message]) => ({
+        metadata: { name: reason, namespace: "shop", resourceVersion: "1" },
+        involvedObject: { kind: "JetJob", name: "totals" },
+        ...{ type: "Warning", reason, message },
+      }));
+    };
+    const { code, errors } = await submit("totals.sql", sink);
+    expect([code, errors.match(/no such table|InputMayBeSkipped/g)]).toEqual([
+      1,
+      ["no such table", "InputMayBeSkipped"],
+    ]);
+  });
+
   test("prints a warning whose event has expired, as do the other commands", async () => {
     const warned = { ...ready, warnings: [{ reason: "ResultsMayChange", message: "stage-at-risk" }] };
     existing({ jar: { image: "a" }, deletionPolicy: "Retain" }, warned, warned);

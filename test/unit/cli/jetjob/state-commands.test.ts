@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
+import { cluster } from "../cluster-fixture.ts";
 import { type ApiServer, apiServer, now } from "../fake-api-server.ts";
 import { jetJob } from "./job-fixture.ts";
 
@@ -62,7 +63,7 @@ test.each([
 
 test("lists and deletes retained state only if its JetJob is gone", async () => {
   expect((await api.plugin("retained", "list")).printed.split("\n").slice(1)).toEqual([
-    "shop\tpruned\torders\t3\tjob-1\tpruned.a",
+    "shop\tpruned\torders\t3\tjob-1\tpruned.a\tGone",
     "",
   ]);
   expect(await api.plugin("retained", "delete", "fraud")).toMatchObject({ code: 1 });
@@ -71,4 +72,24 @@ test("lists and deletes retained state only if its JetJob is gone", async () => 
     expect.stringMatching(/^POST .*jetjobs/),
     expect.stringMatching(/^DELETE .*jetjobs\/pruned/),
   ]);
+});
+
+const listed = { jobsListedAt: "2026-01-01T11:00:00Z", jobs: [] };
+const orders = (status: object) => ({ jetclusters: [cluster("orders", status)] });
+const labels = { "jet-operator.io/cluster": "orders" };
+const claim = { metadata: { name: "orders-archive", namespace: "shop", resourceVersion: "1", labels } };
+
+test.each([
+  ["the cluster has the job", orders({ ...listed, jobs: [{ id: "job-1", status: "SUSPENDED" }] }), "InCluster"],
+  ["the stopped cluster has saved it", orders({ conditions: [], savedJobs: [{ id: "job-1" }] }), "OnVolume"],
+  ["only the PVC is left", { jetclusters: [], persistentvolumeclaims: [claim] }, "OnVolume"],
+  ["the cluster and its PVC were deleted", { jetclusters: [] }, "Gone"],
+  ["a new cluster of that name lacks the job", orders(listed), "Gone"],
+  ["that cluster is still starting", orders({ ...listed, conditions: [] }), "Unknown"],
+])("says where the retained state is if %s", async (_, objects, state) => {
+  Object.assign(api.objects, objects);
+  expect(JSON.parse((await api.plugin("retained", "list", "-o=json")).printed)).toMatchObject({
+    retained: [{ state }],
+  });
+  expect((await api.plugin("retained", "list")).errors.includes("only a backup")).toBe(state === "Gone");
 });

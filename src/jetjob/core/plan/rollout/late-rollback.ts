@@ -12,6 +12,7 @@ import type { JobContext } from "../../model/job-context.ts";
 import { describeSource, type Program, programHash, programOf, uploadPrefix } from "../../model/program.ts";
 import { requestedRevision } from "../../model/requested-revision.ts";
 import { revisionOfCopy } from "../../model/snapshot-copies.ts";
+import { isOfDeletedJetJob } from "../inherited-state.ts";
 import { patchSpec } from "../step/kubectl-commands.ts";
 
 /** A longer patch would not fit into the status as a command. */
@@ -62,7 +63,8 @@ export function previousRevision(jetJob: JetJob, ledger: JobLedger) {
   const source = history.find(({ revision }) => revision.number === number)?.source;
   const patch = copy === undefined && source?.startsWith(uploadPrefix) ? undefined : patchOfSpec(jetJob, ledger);
   const startFrom = copy === undefined ? undefined : { snapshot: copy, token: `undo-revision-${by}` };
-  return { number, by, patch, copy, startFrom };
+  const origin = isOfDeletedJetJob({ jetJob, ledger }, number) ? " (from a deleted JetJob of this name)" : "";
+  return { number, title: `revision ${number}${origin}`, by, patch, copy, startFrom };
 }
 
 /** The recorded patch applies to the program that runs, but the spec may have one that was rolled back. */
@@ -85,8 +87,6 @@ export function lateRollback({ jetJob, ledger }: JobContext): Remedy[] {
     ? ` with spec.startFrom set to the snapshot ${startFrom.snapshot} and a new token, which repeats any output since the upgrade`
     : "";
   if (!previous.patch)
-    return [{ action: `${cause}, roll back and deploy the program of revision ${previous.number} again${state}` }];
-  return [
-    patchSpec(jetJob, `${cause}, roll back to revision ${previous.number}${state}`, { ...previous.patch, startFrom }),
-  ];
+    return [{ action: `${cause}, roll back and deploy the program of ${previous.title} again${state}` }];
+  return [patchSpec(jetJob, `${cause}, roll back to ${previous.title}${state}`, { ...previous.patch, startFrom })];
 }

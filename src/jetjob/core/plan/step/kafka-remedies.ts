@@ -20,6 +20,10 @@ const outages = [
   /RestClientException: (?!.*error code: 404)/,
 ];
 
+/** A table, a column or a permission that a database lacks fails every record, so none is worth skipping. */
+const databaseSetup =
+  /SyntaxErrorException|SQLGrammarException|\b(?:relation|table|column)\b.*\b(?:does not exist|doesn't exist|not found)|Invalid (?:object|column) name|permission denied for/i;
+
 /** Says how to get past the Kafka record on which a job has failed, or where that record must be. */
 export function badRecordRemedies(
   { jetJob: { metadata }, cluster, ledger }: Failed,
@@ -38,6 +42,7 @@ export function badRecordRemedies(
     const command = `${seek} --topic=${record.topic} --partition=${record.partition} --skip=${record.offset} --if-unreadable`;
     return [{ action: "leave out this one record, which keeps the state", command }];
   }
+  if (databaseSetup.test(error)) return [];
   const read = details?.kafka?.readSinceSnapshot;
   if (!read || read.at < (details?.snapshot?.stats?.endedAt ?? 0)) return [];
   const hasOutdatedEntry = ledger.skips?.ranges.some(

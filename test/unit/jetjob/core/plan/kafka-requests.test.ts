@@ -96,6 +96,19 @@ describe("a record on which the job fails", () => {
     const later = settle(stable, { job: failed("boom") }, { details: { kafka: { readSinceSnapshot } } });
     expect(blockerOf(later).remedy.includes("offsets 5 to 9")).toBe(isNamed);
   });
+
+  test.each([
+    ['org.postgresql.util.PSQLException: ERROR: relation "totals" does not exist', false],
+    ["java.sql.SQLSyntaxErrorException: ORA-00942: table or view does not exist", false],
+    ["java.sql.BatchUpdateException: Table 'shop.totals' doesn't exist", false],
+    ["SQLServerException: Invalid object name 'totals'.", false],
+    ["org.postgresql.util.PSQLException: ERROR: permission denied for table totals", false],
+    ["java.lang.IllegalStateException: the account does not exist", true],
+  ])("is suspected after %s: %s", (error, isSuspected) => {
+    const readSinceSnapshot = { occasion: "e", at: Number.MAX_SAFE_INTEGER, lines: ["offsets 5 to 9"] };
+    const later = settle(stable, { job: failed(error) }, { details: { kafka: { readSinceSnapshot } } });
+    expect(blockerOf(later).remedy.includes("--skip")).toBe(isSuspected);
+  });
 });
 
 describe("skips in a JetJob that has not run yet", () => {

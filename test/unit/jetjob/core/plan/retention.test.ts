@@ -1,8 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { planRollback } from "../../../../../src/cli/commands/job/rollback.ts";
 import { formatJobStamp, readJobStamp } from "../../../../../src/jetjob/core/ledger/job-stamp.ts";
 import type { JobLedger, Revision } from "../../../../../src/jetjob/core/ledger/ledger.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
+import { connectorWarning } from "../../../../../src/jetjob/core/status/connector-warnings.ts";
 import { buildJobStatus } from "../../../../../src/jetjob/core/status/status.ts";
 import {
   blockerOf,
@@ -19,7 +21,7 @@ import {
   unavailable,
 } from "../job-fixture.ts";
 import { advance, commands, run, runUntil, settle } from "../run-planner.ts";
-import { edited, engineUpgrade, failing, rolledBack, stable, upgraded } from "../situations.ts";
+import { edited, engineUpgrade, failing, prepared, rolledBack, stable, upgraded } from "../situations.ts";
 
 const retain = { spec: { deletionPolicy: "Retain" } } as const;
 const prune = { metadata: deleted };
@@ -323,4 +325,39 @@ test("a new ledger needs no change of its owner, and a forbidden change names th
   ];
   const refused = edit(stable, { spec: { deletionPolicy: "Cancel" }, observation: { rejectedRequests } });
   expect(buildJobStatus(refused, planJob(refused)).blockedBy?.[0]?.remedy).toContain("rbac.configMapOwners");
+});
+
+describe("the past of a deleted JetJob", () => {
+  const statusOf = (observation: JobObservation) => buildJobStatus(observation, planJob(observation));
+  const other = { spec: { jar: jar(7) } };
+
+  test("shows in the status only of a JetJob with the same program", () => {
+    const lines = [`pay/0/10/0 ${JSON.stringify({ source: "a", offset: 10, lastOffset: 10, records: 1 })}`];
+    const details = { kafka: { skipped: { occasion: "", at: 0, lines } } };
+    const left = settle(settle(stable, { job: failed("boom") }, { details }), prune);
+    expect(statusOf(appliedAgain(left))).toMatchObject({ lastError: { message: "boom" }, skipped: [{ records: 1 }] });
+    for (const observation of run(appliedAgain(left, other))) {
+      const { lastError, skipped, revision } = statusOf(observation);
+      expect([lastError, revision === 1 ? skipped : undefined]).toEqual([undefined, undefined]);
+    }
+  });
+
+  test("is named as such before a rollback returns to it", () => {
+    const preview = (running: JobObservation) => () => planRollback(running.jetJob, ledgerOf(running), undefined);
+    expect(preview(settle(appliedAgain(kept, other)))).toThrow("revision 1 (from a deleted JetJob of this name)");
+    expect(preview(upgraded)).toThrow("revision 1, choose");
+  });
+
+  test("causes a warning about transactions only if its job was lost before the deletion", () => {
+    const warnings = (first: JobObservation) =>
+      run(first).flatMap((observation) => {
+        const step = planJob(observation);
+        return (step.kind === "effect" && connectorWarning(observation, step.effect)?.reason) || [];
+      });
+    const withSink = settle(prepared, { preparation: { xaSink: true } });
+    const empty = { cluster: { emptyAt: withSink.now + 1_000 }, engine: { jobs: [], stamp: undefined } };
+    expect(warnings(edit(withSink, prune))).toEqual([]);
+    expect(warnings(appliedAgain(settle(withSink, prune), empty))).toEqual([]);
+    expect(warnings(edit(withSink, prune, { engine: { jobs: [] } }))).toEqual(["TransactionsMayRemain"]);
+  });
 });
