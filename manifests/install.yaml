@@ -5481,6 +5481,7 @@ spec:
                       message: sha256 must be given with s3
                     - rule: "!(has(self.credentialsSecretRef) || has(self.authoritySecretRef)) || has(self.s3) || has(self.url) && self.url.startsWith('https://')"
                       message: credentialsSecretRef and authoritySecretRef need s3 or a url that begins with https://
+                  x-kubernetes-map-type: atomic
                   properties:
                     image:
                       type: string

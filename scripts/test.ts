@@ -138,6 +138,10 @@ function downloadStage(parts: readonly SelectedPart[]): Stage {
         await ensureBinaries(["kubernetes"], console.log, process.env["JET_KUBERNETES"] ?? newestKubernetes);
       }
       if (parts.some(needsOlderSqlEngines)) await prepareSqlEngines(console.log);
+      if (parts.some(({ files }) => files.some((file) => file.endsWith("/flux.test.ts")))) {
+        const { builtFlux } = await import("../test/cluster/binaries.ts");
+        await builtFlux(console.log);
+      }
       if (parts.some(({ files }) => files.includes("test/integration/archive/migration.test.ts"))) {
         const { plainEngineJar, sourceVersions } = await import("../test/migration/shop.ts");
         await Promise.all(sourceVersions.map(plainEngineJar));

@@ -33,6 +33,9 @@ export const fullOnlyFiles = [
   ...paths("e2e", ["archive/encryption"]),
   // These take clusters through rolling updates and a new CA. controller/certificates has the short cases.
   ...paths("e2e", ["network/tls", "network/tls-change"]),
+  // These compile Flux's apply code, which takes minutes. api/examples has the short cases.
+  ...paths("integration", ["cli/flux"]),
+  ...paths("e2e", ["install/flux"]),
   // This waits for a dozen windows of load samples.
   ...paths("e2e", ["jobs/autoscaling"]),
   // These test the fake Enterprise member, which contains no code of the operator.

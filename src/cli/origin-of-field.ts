@@ -34,11 +34,20 @@ export function overriddenFields(before: ManagedObject, after: KubeObject): stri
   const manifest = parseManifest(annotations?.[lastApplied]);
   const appliers = managedFields.filter(({ operation }) => operation === "Apply");
   const isApplied = (path: readonly string[]) =>
-    sameJson(at(manifest, path), at(before, path)) || appliers.some((manager) => owns(manager, path));
+    sameJson(at(manifest, path), at(before, path)) ||
+    appliers.some((manager) => owns(manager, path) || ownsAsWhole(manager, path));
   return [["spec"], ["metadata", "annotations"]]
     .flatMap((path) => leafPaths(before, path))
     .filter((path) => !sameJson(at(before, path), at(after, path)) && isApplied(path))
     .map((path) => path.join("."));
+}
+
+/** Returns the manager other than kubectl that applies a field. Argo CD's client-side apply has a record of the manifest. */
+export function findGitOpsTool({ metadata }: ManagedObject, path: readonly string[]): string | undefined {
+  const isInManifest = at(parseManifest(metadata.annotations?.[lastApplied]), path) !== undefined;
+  return metadata.managedFields?.find(
+    (each) => owns(each, path) && (isInManifest || each.operation === "Apply") && !each.manager?.startsWith("kubectl"),
+  )?.manager;
 }
 
 function leafPaths(object: object, path: readonly string[]): (readonly string[])[] {
@@ -50,6 +59,12 @@ function leafPaths(object: object, path: readonly string[]): (readonly string[])
 function owns({ fieldsV1 }: FieldsManager, path: readonly string[]): boolean {
   const keys = path.map((key) => `f:${key}`);
   return at(fieldsV1, keys) !== undefined;
+}
+
+/** The managed fields end at an atomic object, such as `spec.jar`, whose manager owns all that is in it. */
+function ownsAsWhole({ fieldsV1 }: FieldsManager, path: readonly string[]): boolean {
+  const keys = path.map((key) => `f:${key}`);
+  return keys.some((_, length) => length > 1 && sameJson(at(fieldsV1, keys.slice(0, length)), {}));
 }
 
 function parseManifest(text: string | undefined): object | undefined {

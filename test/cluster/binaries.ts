@@ -25,6 +25,7 @@ interface Program {
   readonly version: string;
   readonly links: readonly string[];
   readonly linkerFlags?: string;
+  readonly compilerFlags?: string;
   /** The expected build time on two cores with empty caches, shown in the progress output. */
   readonly minutes: string;
 }
@@ -63,6 +64,21 @@ const programs = {
     minutes: "2 to 8",
   },
 } satisfies Record<string, Program>;
+
+/** Flux's apply code is a library, so no package has it. It runs only briefly, and compiles faster without optimization. */
+const flux: Program = {
+  directory: "flux",
+  target: ".",
+  version: "0.88.0",
+  links: [],
+  compilerFlags: "all=-N -l -dwarf=false",
+  minutes: "2 to 8",
+};
+
+/** @returns the path of the executable. */
+export async function builtFlux(progress: Progress): Promise<string> {
+  return (await buildOnce(flux, progress))("flux");
+}
 
 export type ProgramName = keyof typeof programs;
 
@@ -131,7 +147,8 @@ async function build(program: Program, file: string, progress: Progress): Promis
   );
   try {
     const flags = `-s -w ${program.linkerFlags ?? ""}`.trim();
-    await run(["go", "build", "-trimpath", "-ldflags", flags, "-o", `${file}.new`, program.target], {
+    const compiler = `-gcflags=${program.compilerFlags ?? ""}`;
+    await run(["go", "build", "-trimpath", compiler, "-ldflags", flags, "-o", `${file}.new`, program.target], {
       cwd: sourceDirectory(program),
       env: { CGO_ENABLED: "0", GOFLAGS: `-mod=readonly -modfile=${program.moduleFile ?? "go.mod"}` },
       timeoutMillis: 3_000_000,

@@ -3,6 +3,7 @@
 import * as z from "zod";
 import {
   atomic,
+  atomicMap,
   dataKey,
   downloadUrl,
   imageReference,
@@ -54,6 +55,8 @@ export const jar = z
   .meta({
     description:
       "A Java program whose `main` method submits exactly one job through `Hazelcast.bootstrappedInstance()`, or `Jet.bootstrappedInstance()` on Jet 4.5.",
+    // An apply would otherwise merge the manifest's source with one that the plugin has set, and be rejected.
+    ...atomicMap,
     ...rules(
       {
         rule: "[has(self.image), has(self.url), has(self.s3), has(self.configMap), has(self.upload)].filter(x, x).size() == 1",

@@ -10,9 +10,19 @@ import { objectTitle, readCluster } from "../fetch-clusters.ts";
 import { annotationPatch, editObject } from "../patch-cluster.ts";
 import type { EditResult } from "../print-patch-result.ts";
 import { readJetJob } from "./fetch-jet-jobs.ts";
+import { requireReversibleEdit } from "./require-reversible-edit.ts";
 
 export function editJetJob(session: Session, name: string, change: (job: JetJob) => readonly JsonPatchOperation[]) {
-  return editObject(session, jetJobResource, () => readJetJob(session, name), change);
+  return editObject(
+    session,
+    jetJobResource,
+    () => readJetJob(session, name),
+    (job) => {
+      const patch = change(job);
+      requireReversibleEdit(job, patch);
+      return patch;
+    },
+  );
 }
 
 export async function stopJetJob(session: Session, job: JetJob): Promise<EditResult> {

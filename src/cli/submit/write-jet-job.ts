@@ -13,6 +13,7 @@ import type { Session } from "../api-server-session.ts";
 import { Refused } from "../errors.ts";
 import { objectTitle } from "../fetch-clusters.ts";
 import { editJetJob } from "../jetjob/edit-jet-job.ts";
+import { requireReversibleEdit } from "../jetjob/require-reversible-edit.ts";
 import { annotationPatch, overrideNotice } from "../patch-cluster.ts";
 import { getIfExists } from "../plan/dry-run-kubectl-apply.ts";
 import { scriptToken } from "./convert-sql-script.ts";
@@ -39,7 +40,11 @@ export async function checkWrite(session: Session, submission: Submission): Prom
   const ref = { resource: jetJobResource, namespace, name: submission.name };
   const dryRun = { ...write, dryRun: "All" } as const;
   const job = await getIfExists(client.get<JetJob>(ref));
-  if (job) return { job: await client.jsonPatch<JetJob>(ref, specPatch(job, submission), dryRun) };
+  if (job) {
+    const patch = specPatch(job, submission);
+    requireReversibleEdit(job, patch);
+    return { job: await client.jsonPatch<JetJob>(ref, patch, dryRun) };
+  }
   const { adopted, ...notes } = await adoptRetainedState(session, submission);
   return { job: await client.create<JetJob>(ref, manifestOf(adopted, namespace), dryRun), ...notes };
 }

@@ -214,8 +214,8 @@ function rejectIfUnrestorable(session: Session, cluster: JetCluster): void {
  * Stops the cluster and requests the restore in a single patch, so that the requested archive is kept when old archives
  * are pruned during the stop.
  */
-async function stopAndRequest({ session, initial }: RestoreContext, request: RestoreRequest): Promise<void> {
-  await editCluster(session, initial.metadata.name, (cluster) => {
+async function stopAndRequest({ session, initial, show }: RestoreContext, request: RestoreRequest): Promise<void> {
+  const { overriddenFields = [] } = await editCluster(session, initial.metadata.name, (cluster) => {
     const { metadata, spec } = cluster;
     if (metadata.uid !== initial.metadata.uid) throw new Refused(`${namespacedName(cluster)} was recreated meanwhile`);
     rejectIfUnrestorable(session, cluster);
@@ -225,6 +225,8 @@ async function stopAndRequest({ session, initial }: RestoreContext, request: Res
       ...annotationPatch(cluster, annotation.restore, restoreValue({ uid: metadata.uid, generation }, request)),
     ];
   });
+  if (overriddenFields.includes("spec.suspend"))
+    show("The manifest sets spec.suspend, so applying it now cancels the restore. Pause any GitOps tool that does so.");
 }
 
 /**
