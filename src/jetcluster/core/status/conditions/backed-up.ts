@@ -109,13 +109,9 @@ function assessNewestBackup(assessment: Assessment, newestBackupText: string): C
   const kept = archive && backupKept(assessment, newestBackupText);
   const obstacle = obstacleToNextBackup(assessment, kept);
   if (obstacle) return { type, ...obstacle, message: `${newestBackupText} ${obstacle.message}` };
+  const reason = ledger?.inBucket && !uploadElsewhere(assessment) ? "BackupOutdated" : "NoBackupYet";
   if ((due || returnsOtherCopy(assessment)) && kept?.status !== "False")
-    return {
-      type,
-      status: "Unknown",
-      reason: ledger?.inBucket ? "BackupOutdated" : "NoBackupYet",
-      message: newestBackupText,
-    };
+    return { type, status: "Unknown", reason, message: newestBackupText };
   return kept;
 }
 
