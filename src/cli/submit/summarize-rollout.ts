@@ -4,7 +4,6 @@ import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { ApiError } from "../../kube/errors.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
 import { resources } from "../../kube/resource-types.ts";
-import { findJetJobObstacles } from "../../views/jet-job-summaries.ts";
 import type { KubeEvent } from "../../views/kubernetes-events.ts";
 import { occurrenceCount } from "../../views/kubernetes-events.ts";
 import type { Session } from "../api-server-session.ts";
@@ -66,7 +65,7 @@ const comparedLength = 200;
  * @anyText
  */
 export function withoutObstacles(warnings: readonly string[], job: JetJob): string[] {
-  const seen = findJetJobObstacles(job).map(({ observed }) => observed);
+  const seen = (job.status?.blockedBy ?? []).map(({ observed }) => observed);
   const lastError = job.status?.lastError?.message.slice(0, comparedLength);
   const errors = seen.map((text) =>
     lastError && text.includes(lastError) ? lastError : text.slice(0, comparedLength),

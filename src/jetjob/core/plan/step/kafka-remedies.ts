@@ -21,8 +21,10 @@ const outages = [
 ];
 
 /** A table, a column or a permission that a database lacks fails every record, so none is worth skipping. */
-const databaseSetup =
-  /SyntaxErrorException|SQLGrammarException|\b(?:relation|table|column)\b.*\b(?:does not exist|doesn't exist|not found)|Invalid (?:object|column) name|permission denied for/i;
+const databaseSetup = [
+  /SyntaxErrorException|SQLGrammarException|Invalid (?:object|column) name|permission denied for/,
+  /(?:SQL\w*|BatchUpdate)Exception\b.*\b(?:relation|table|column)\b.*(?:not|n't) (?:exist|found)/i,
+];
 
 /** Says how to get past the Kafka record on which a job has failed, or where that record must be. */
 export function badRecordRemedies(
@@ -42,7 +44,7 @@ export function badRecordRemedies(
     const command = `${seek} --topic=${record.topic} --partition=${record.partition} --skip=${record.offset} --if-unreadable`;
     return [{ action: "leave out this one record, which keeps the state", command }];
   }
-  if (databaseSetup.test(error)) return [];
+  if (databaseSetup.some((problem) => problem.test(error))) return [];
   const read = details?.kafka?.readSinceSnapshot;
   if (!read || read.at < (details?.snapshot?.stats?.endedAt ?? 0)) return [];
   const hasOutdatedEntry = ledger.skips?.ranges.some(
