@@ -1507,7 +1507,7 @@ spec:
                         - IPv6
                 tls:
                   type: object
-                  description: Mutual TLS with certificates that the operator issues. If omitted, the cluster has no TLS.
+                  description: Mutual TLS with certificates that the operator issues. If omitted, a new cluster gets it and an existing one keeps what it has.
                   required:
                     - mode
                   properties:

@@ -1,4 +1,5 @@
 # Hazelcast Management Center next to a cluster. Without a license, it supports clusters of up to three members.
+# It connects without TLS, so the network must enforce NetworkPolicies.
 # Run `kubectl port-forward service/management-center 8080`, then open http://localhost:8080.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster

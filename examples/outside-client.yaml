@@ -1,6 +1,6 @@
 # A cluster for clients outside Kubernetes. Clients connect to the load balancer's address and must use a single
 # connection: SINGLE_MEMBER routing in Java, or smartRouting: false in Node.js.
-# There is no authentication and no TLS, so admit private addresses only.
+# These clients need no certificate unless you set spec.tls, so admit private addresses only.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:

@@ -110,7 +110,7 @@ rbac:
   # That happens when a deleted JetJob has nothing to retain, and when its deletionPolicy changes. On other API servers,
   # you can turn it off.
   configMapOwners: true
-  # Required for spec.tls. Allows the operator to write its own Secrets, and to read the one with its root key. An
+  # Required for TLS. Allows the operator to write its own Secrets, and to read the one with its root key. An
   # admission policy keeps it from all others, so this has no effect without admissionPolicy.create.
   tls: true
 

@@ -31,7 +31,7 @@ export function describeNeededCertificates({ metadata, spec, status }: JetCluste
   if (status?.tls?.stage !== "Required") return undefined;
   const secrets = (spec.tls?.clients ?? []).map(({ name }) => clientSecretName(metadata.name, name));
   return secrets.length === 0
-    ? "clients need a certificate: name them in spec.tls.clients, and each gets a Secret"
+    ? "clients need a certificate: set spec.tls.mode to Required and name them in spec.tls.clients, and each gets a Secret"
     : `clients need the certificate in one of these Secrets: ${secrets.join(", ")}`;
 }
 

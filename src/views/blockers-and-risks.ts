@@ -40,15 +40,15 @@ export function findRisks(cluster: JetCluster): Condition[] {
   const { status } = cluster;
   const hasHighQuorum = ({ type }: Condition) => type === "QuorumMet" && status?.quorum?.neededBy !== undefined;
   return (status?.conditions ?? []).filter((condition) => {
-    if (progressConditionTypes.includes(condition.type)) return isUnprotected(condition);
+    if (progressConditionTypes.includes(condition.type)) return reportsOpenNetwork(condition);
     if (problemConditionTypes.includes(condition.type))
       return condition.type === "BackedUp" && (hasNotice(cluster, "BackupAdvised") || hasNotice(cluster, "KeyMissing"));
     return reportsProblem(condition) || hasHighQuorum(condition) || condition.reason === "ArchiveVolumeUnavailable";
   });
 }
 
-function isUnprotected({ type, status, reason }: Condition): boolean {
-  return type === "Ready" && status === "True" && reason === "PolicyNotEnforced";
+function reportsOpenNetwork({ type, status, reason }: Condition): boolean {
+  return type === "Ready" && status === "True" && ["PolicyNotEnforced", "ClientsNeedCertificates"].includes(reason);
 }
 
 /**

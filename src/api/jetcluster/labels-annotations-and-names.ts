@@ -144,7 +144,7 @@ export const childNames = (name: string) => ({
   backupCronJob: `${name}-backup`,
   /** A Job and its NetworkPolicy. */
   networkTest: `${name}-network`,
-  /** With `spec.tls`: a ConfigMap and two Secrets. */
+  /** With TLS: a ConfigMap and two Secrets. */
   tlsConfig: `${name}-tls`,
   memberSecret: `${name}-member-tls`,
   helperSecret: `${name}-helper-tls`,

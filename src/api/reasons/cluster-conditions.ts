@@ -6,7 +6,7 @@ export const conditionTypes = {
   Ready: {
     meaning:
       "All members are connected, all partition backups are in place, and no change is in progress or blocked. Its " +
-      "reason is `StatePartlyLost` while a loss is unacknowledged, and `PolicyNotEnforced` if the members are unprotected.",
+      "reason is `StatePartlyLost` while a loss is unacknowledged, and `PolicyNotEnforced` or `ClientsNeedCertificates` on an open network.",
   },
   Reconciling: { meaning: "The operator is working toward the spec." },
   Stalled: {
@@ -45,7 +45,7 @@ export const conditionTypes = {
   },
   SecretsCurrent: { meaning: "The members use the current values of `spec.config.secrets`." },
   TlsInEffect: {
-    meaning: "The members report the [TLS](tls.md) settings of `spec.tls`, and the certificates can be renewed.",
+    meaning: "The members report their [TLS](tls.md) settings, and the certificates can be renewed.",
   },
   ExternalAccessReady: { meaning: "Every member advertises its public address." },
 } satisfies Record<string, Explanation>;
@@ -100,6 +100,11 @@ export const warningReasons = {
   Blocked: {
     meaning: "The operator cannot continue without you.",
     advice: "Read the `Stalled` condition and `status.blockedBy`.",
+  },
+  ClientsNeedCertificates: {
+    meaning:
+      "The network ignores NetworkPolicies, so the members refuse the clients in `spec.network.clients` unless they have a certificate.",
+    advice: "[Give them certificates](tls.md#connecting-a-client), or [turn on the enforcement](platforms.md).",
   },
   Converging: {
     meaning: "Not all members have connected yet.",

@@ -25,7 +25,8 @@ const warningByKey: Readonly<Record<string, string>> = {
   "network.ssl": encryptionWarning,
   "network.symmetric-encryption": encryptionWarning,
   "network.socket-interceptor": "was dropped. Restrict access with spec.network.clients instead",
-  "advanced-network": "was dropped, including any TLS settings. Members and clients use port 5701 without encryption",
+  "advanced-network":
+    "was dropped, including any TLS settings. Members and clients use port 5701, and spec.tls decides on encryption",
   "network.public-address":
     "was dropped, so clients outside Kubernetes cannot reach the members. Set spec.externalAccess",
   "lite-member": "was dropped, so every member holds data and needs the memory for it",

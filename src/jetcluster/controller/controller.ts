@@ -52,6 +52,7 @@ export interface JetClusterControllerDependencies
   /** Undefined if connections from this process say nothing about NetworkPolicies. */
   readonly probePort?: PortProbe | undefined;
   readonly tls?: ObserverDependencies["tls"];
+  readonly tryDefaultTls?: ObserverDependencies["tryDefaultTls"];
   readonly isLeader: () => boolean;
   readonly enqueue: Controller["enqueue"];
   /** Returns milliseconds since the epoch. */
@@ -182,6 +183,7 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     }),
     network: buildNetworkSource(deps),
     tls: deps.tls,
+    tryDefaultTls: deps.tryDefaultTls,
     withoutArchiveImage: settings.archiveImage === undefined,
     hashes: (cluster, desiredEngine, files) => desiredHashes(settings, cluster, desiredEngine, files),
     now,

@@ -31,6 +31,7 @@ import type { MemberState } from "./observe/query-member-health-and-views.ts";
 import type { WarningEventState } from "./observe/read-warning-events.ts";
 import type { StandbyRestoreState } from "./restore/begin-standby-restore.ts";
 import type { TlsState } from "./tls/tls-source.ts";
+import type { DefaultTlsState } from "./tls/try-default-tls.ts";
 
 /** The in-memory state of one cluster. Each interface that it extends is declared by the only module that uses it. */
 export interface PerClusterState
@@ -45,6 +46,7 @@ export interface PerClusterState
     NetworkState,
     TlsState,
     FileRefreshState,
+    DefaultTlsState,
     ProgressState,
     StandbyRestoreState,
     WarningEventState,

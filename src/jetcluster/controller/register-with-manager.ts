@@ -26,8 +26,9 @@ import { settingsFrom } from "./operator-settings.ts";
 import { enqueueOptions } from "./predicates.ts";
 import type { ReconcilerDependencies } from "./reconcile-context.ts";
 import { createOperatorCredentials } from "./tls/operator-credentials.ts";
-import { createRootKeySource } from "./tls/root-key.ts";
+import { createRootKeySource, type RootKeySource } from "./tls/root-key.ts";
 import { createTlsSource, type TlsSource } from "./tls/tls-source.ts";
+import { createDefaultTlsTrial } from "./tls/try-default-tls.ts";
 import { clustersAffectedBy, watchJetJobs } from "./watch-jet-jobs.ts";
 
 export const jetClusterController: ControllerDefinition = { name: "jetcluster", startup: "Required", create };
@@ -45,6 +46,7 @@ function create(context: ControllerContext): ManagedController {
   const jetJobs = watchJetJobs(context.informers, (change) => {
     for (const key of clustersAffectedBy(change)) enqueue(key, enqueueOptions.Now);
   });
+  const rootKey = createRootKeySource(client, context.config.leaderElection);
   const controller: JetClusterController = createJetClusterController({
     client,
     caches,
@@ -55,7 +57,8 @@ function create(context: ControllerContext): ManagedController {
     enqueue,
     engine: engineClients(),
     probePort: isInPodNetwork(context.config.pod.name) ? createPortProbe() : undefined,
-    tls: tlsSource(context, caches),
+    tls: tlsSource(context, caches, rootKey),
+    tryDefaultTls: createDefaultTlsTrial(client, rootKey),
     settings: settingsFrom(context.config),
     now: Date.now,
     clock: systemClock,
@@ -88,7 +91,11 @@ function enqueueClustersWithJetJobs({ jetClusters }: Caches, enqueue: Controller
 }
 
 /** The connections of the JetJob controller get their certificates from here too. */
-function tlsSource({ client, config, logger }: ControllerContext, { pods, configMaps }: Caches): TlsSource {
+function tlsSource(
+  { client, config, logger }: ControllerContext,
+  { pods, configMaps }: Caches,
+  rootKey: RootKeySource,
+): TlsSource {
   const credentials = createOperatorCredentials(pods);
   chooseTlsWith(credentials.lookUp);
   return createTlsSource({
@@ -96,7 +103,8 @@ function tlsSource({ client, config, logger }: ControllerContext, { pods, config
     log: logger,
     configMaps,
     credentials,
-    rootKey: createRootKeySource(client, config.leaderElection),
+    rootKey,
+    testsNetwork: isInPodNetwork(config.pod.name),
     readReport: createTlsReportReader(),
     elapsed: () => systemClock.monotonic(),
   });

@@ -117,12 +117,12 @@ const metricDefinitions: readonly MetricDefinition[] = [
   ),
   defineMetric(
     "tls_expiry_timestamp_seconds",
-    "Unix time at which the cluster's first certificate expires, unless it is renewed. Needs spec.tls.",
+    "Unix time at which the cluster's first certificate expires, unless it is renewed. Needs TLS.",
     (c) => singleSample(c.tlsExpiresAtMillis && c.tlsExpiresAtMillis / 1_000),
   ),
   defineMetric(
     "member_tls_refusals",
-    "Connections that each member has refused since it started, read every five minutes. Needs spec.tls.",
+    "Connections that each member has refused since it started, read every five minutes. Needs TLS.",
     (c) => [...(c.tlsReports ?? [])].map(([member, { refusals }]) => [{ member }, refusals]),
     ["member"],
   ),

@@ -2,16 +2,19 @@
  * The one test of `npm test` that runs on a real Kubernetes. It follows one cluster through its life, so each test
  * depends on the one before. It starts few members; create-to-delete.test.ts has the changes between three and five.
  */
-import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+
+import { afterAll, afterEach, beforeAll, expect, onTestFinished, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
-import { clusterHost } from "../../cluster/cluster.ts";
+import { clusterHost, up } from "../../cluster/cluster.ts";
+import { nodeProcesses } from "../../cluster/holder.ts";
+import { nodePlans } from "../../cluster/paths.ts";
 import { nextReader } from "../support/archive/archived-clusters.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
 import { waitForNewProgress } from "../support/jobs/counting-job.ts";
 import { connectionTarget, smallSpec } from "../support/jobs/job-cluster.ts";
 import { type JobProgress, submitSampleJob, waitForCount } from "../support/jobs/sample-job.ts";
 import { deleteMemberPods } from "../support/members/delete-member-pods.ts";
-import { condition, testedCluster } from "../support/members/jet-clusters.ts";
+import { condition, disposableSpec, testedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 
@@ -35,9 +38,11 @@ afterEach(async ({ task }) => {
 });
 afterAll(() => operator?.end());
 
-test("the operator that Helm installed forms a cluster of three members", async () => {
+test("the operator that Helm installed forms a cluster of three members, which use TLS", async () => {
   await apply({ replicas: 3 });
-  expect(condition(await cluster.ready(3), "QuorumMet")?.status).toBe("True");
+  const ready = await cluster.ready(3);
+  expect(condition(ready, "QuorumMet")?.status).toBe("True");
+  expect(condition(ready, "TlsInEffect")).toMatchObject({ status: "True", reason: "PlainClientsAllowed" });
 });
 
 test("each member has the patch against lost snapshot entries", async () => {
@@ -92,4 +97,23 @@ test("a scale-up keeps the job's state", async () => {
   await apply({ replicas: 3 });
   await cluster.ready(3);
   await waitForNewProgress(reader, progress);
+});
+
+test("on a network that ignores policies, a new cluster runs, and refuses plain text even from listed clients", async () => {
+  const open = testedCluster(cluster.namespace, "open");
+  const smallest = { replicas: 1, ...disposableSpec };
+  onTestFinished(() => up({}, console.log).then(() => {}));
+  await nodeProcesses(nodePlans[0]).stop("network-policies");
+  await open.apply(smallest);
+  expect(condition(await open.ready(1), "Ready")?.reason).toBe("Ready");
+  const host = (await open.pods())[0]?.status.podIP;
+  const askInPlainText = (path: string) => fetch(`http://${host}:5701/hazelcast/${path}`).then(({ ok }) => ok);
+  expect(await askInPlainText("health/ready")).toBe(true);
+  await expect(askInPlainText("rest/cluster")).rejects.toThrow();
+
+  await open.apply({ ...smallest, network: smallSpec(version).network });
+  const ready = condition(await open.ready(1), "Ready");
+  expect(ready?.reason).toBe("ClientsNeedCertificates");
+  expect(ready?.message).toContain('{"tls":{"mode":"Required","clients":');
+  await expect(askInPlainText("rest/cluster")).rejects.toThrow();
 });

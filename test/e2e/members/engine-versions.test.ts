@@ -28,6 +28,8 @@ test.each(knownEngines.filter((version) => version !== newestEngine))(
       ...disposableSpec,
       replicas: 3,
       version,
+      // The test reads the members' views without a certificate.
+      network: { policy: "None" },
       resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "450Mi" } },
     });
     const { status } = await cluster.ready(3);

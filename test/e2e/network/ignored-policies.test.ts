@@ -1,4 +1,4 @@
-/** A new cluster on a network that ignores NetworkPolicies. The second test depends on the first. */
+/** A new cluster without TLS on a network that ignores NetworkPolicies. The second test depends on the first. */
 
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { up } from "../../cluster/cluster.ts";
@@ -32,7 +32,7 @@ const podPhases = () =>
   cluster.kubectl("get", "pods", "-o=jsonpath={range .items[*]}{.metadata.generateName}{.status.phase} {end}");
 
 test("the cluster is held without members, and the status has the remedy", async () => {
-  await cluster.apply({ replicas: 1, version, ...disposableSpec });
+  await cluster.apply({ replicas: 1, version, tls: { mode: "Disabled" }, ...disposableSpec });
   const held = await cluster.waitFor("the end of the test", (now) =>
     ["PolicyNotEnforced", "Ready"].includes(condition(now, "Ready")?.reason ?? ""),
   );

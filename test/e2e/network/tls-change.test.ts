@@ -41,7 +41,7 @@ let clusterId: string | undefined;
 printOnFailure(cluster, () => operator);
 
 test("gets TLS without a stop, and names the client that lacks it", async () => {
-  await apply();
+  await apply({ tls: { mode: "Disabled" } });
   await uploadVersionedJar(cluster, version);
   await job.apply(versionedSpec(job.name, { version: "v1" }));
   clusterId = (await cluster.ready(3)).status?.clusterId;

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { createRootKeySource } from "../../../src/jetcluster/controller/tls/root-key.ts";
 import { createTlsSource, type TlsState } from "../../../src/jetcluster/controller/tls/tls-source.ts";
+import { createDefaultTlsTrial } from "../../../src/jetcluster/controller/tls/try-default-tls.ts";
 import { createExpectations } from "../../../src/kube/cache/expectations.ts";
 import { createKubeClient } from "../../../src/kube/client/client.ts";
 import { loadKubeConfig } from "../../../src/kube/client/load-kubeconfig.ts";
@@ -56,6 +57,7 @@ function startOperator(name: string, lease = "jet-operator", overrides: Partial<
     rootKey: createRootKeySource(client, { namespace: "jet-operator", name: lease }),
     credentials: { set() {} },
     readReport: () => Promise.reject(new Error("no member runs")),
+    testsNetwork: false,
     elapsed: () => elapsed,
   });
   const { signal } = new AbortController();
@@ -143,4 +145,40 @@ test("a root key that the operator may not read is reported", async () => {
     record: undefined,
     problem: expect.stringContaining("other-root-tls"),
   });
+});
+
+async function tryDefault(name: string, lease = "jet-operator", overrides: Partial<typeof client> = {}) {
+  const manifest = {
+    apiVersion: "jet-operator.io/v1beta1",
+    kind: "JetCluster",
+    metadata: { name },
+    spec: { replicas: 1 },
+  };
+  await server.kubectl(["apply", "-n", "shop", "-f", "-"], JSON.stringify(manifest));
+  const rootKey = createRootKeySource(client, { namespace: "jet-operator", name: lease });
+  const cluster = JSON.parse(await kubectl("get", "jetcluster", name, "-o=json"));
+  return createDefaultTlsTrial({ ...client, ...overrides }, rootKey)(cluster, new AbortController().signal);
+}
+
+test("the trial of the default writes nothing, and gives TLS up only if Kubernetes refuses it for certain", async () => {
+  await server.kubectl(["apply", "--server-side", "--force-conflicts", "-f", join(chart, "crds")]);
+  await server.kubectl(["wait", "--for=condition=Established", "crd/jetclusters.jet-operator.io"]);
+  const before = await versions();
+  expect(await tryDefault("fresh")).toBeUndefined();
+  expect(await versions()).toBe(before);
+  const replace = () => Promise.reject(apiError("PUT secrets", 503, {}));
+  expect(await tryDefault("fresh", "jet-operator", { replace })).toBeUndefined();
+  expect(await tryDefault("fresh", "other")).toContain("other-root-tls");
+  await kubectl("create", "secret", "generic", "secret-member-tls");
+  expect(await tryDefault("secret")).toContain("secret-member-tls");
+  await kubectl("create", "configmap", "config-tls");
+  expect(await tryDefault("config")).toContain("config-tls");
+  const path = "/spec/versions/0/schema/openAPIV3Schema/properties/status/properties/tls";
+  await server.kubectl([
+    "patch",
+    "crd/jetclusters.jet-operator.io",
+    "--type=json",
+    `-p=[{"op":"remove","path":"${path}"}]`,
+  ]);
+  await expect.poll(() => tryDefault("fresh"), { timeout: 30_000 }).toContain("CustomResourceDefinition");
 });

@@ -22,7 +22,9 @@ export const tls = z
       })
       .exactOptional(),
   })
-  .describe("Mutual TLS with certificates that the operator issues. If omitted, the cluster has no TLS.");
+  .describe(
+    "Mutual TLS with certificates that the operator issues. If omitted, a new cluster gets it and an existing one keeps what it has.",
+  );
 
 export type TlsMode = z.output<typeof tls>["mode"];
 

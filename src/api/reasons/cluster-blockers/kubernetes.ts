@@ -15,7 +15,7 @@ export const kubernetesReasons = {
   CertificatesUnavailable: {
     resolution: "RefusedEdit",
     meaning:
-      "The operator cannot issue or renew the certificates of `spec.tls`, or a member cannot use them. No member starts without a valid one.",
+      "The operator cannot issue or renew the certificates for [TLS](tls.md), or a member cannot use them. No member starts without a valid one.",
     advice: "Fix the cause in the message. The chart values `rbac.tls` and `admissionPolicy.create` must be true.",
   },
   ChildRefused: {
@@ -79,7 +79,7 @@ export const kubernetesReasons = {
     resolution: "NeedsUser",
     meaning:
       "The network ignores the cluster's NetworkPolicy, so any pod can read the data and run code on the members. " +
-      "A new cluster is held. One that has run before stays `Ready`, with this reason.",
+      "A new cluster without TLS is held. Any other stays `Ready`, with this reason.",
     advice:
       "[Turn on the enforcement](platforms.md), [require TLS](tls.md), or set `spec.network.policy` to `None` to run unprotected. " +
       "See [Security](security.md#if-the-network-ignores-policies).",
@@ -98,5 +98,11 @@ export const kubernetesReasons = {
     resolution: "Transient",
     meaning: "The members are [moving to new TLS settings](tls.md#changing-a-running-cluster).",
     advice: "Wait. Each step takes a minute or two, and needs a report from every running member.",
+  },
+  TlsUnsupported: {
+    resolution: "RefusedEdit",
+    meaning:
+      "The cluster has TLS by default, which works with neither Hazelcast Enterprise nor `config.hazelcast.tpc`.",
+    advice: "Revert the edit, or [turn TLS off](tls.md#changing-a-running-cluster).",
   },
 } satisfies Record<string, BlockingProblem>;

@@ -7,6 +7,7 @@ import {
   jetClusterKind,
 } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { wantsTls } from "../../../api/jetcluster/spec/tls.ts";
 import type { JsonPatchOperation, KubeClient } from "../../../kube/client/client.ts";
 import { type KubeObject, resources } from "../../../kube/resource-types.ts";
 import { parseQuantity } from "../../../lib/quantity.ts";
@@ -75,7 +76,8 @@ function desiredStamp(context: DesiredContext, ledger: Ledger): ClaimRecord {
   const { metadata, spec } = context.cluster;
   // Use this JetCluster's UID, because the StatefulSet and its ledger may have been adopted from an earlier JetCluster
   // with the same name.
-  const stamp = toClaimRecord({ ...ledger, uid: metadata.uid }, desiredClusterName(context));
+  const fromLedger = toClaimRecord({ ...ledger, uid: metadata.uid }, desiredClusterName(context));
+  const stamp = wantsTls(spec) ? { ...fromLedger, hasTls: true as const } : fromLedger;
   // The cutoff changes with every operation, and only a cluster with a bucket needs it.
   const cutoff = spec.backup?.to && passedOverUntil(ledger);
   return cutoff ? { ...stamp, passedOverUntil: cutoff } : stamp;

@@ -56,14 +56,23 @@ export function isInPodNetwork(podName: string): boolean {
  * @throws an error of the API server
  */
 export async function isAnswerUnexplained(
-  { client, caches, settings }: NetworkTestDependencies,
+  deps: NetworkTestDependencies,
   target: ProbeTarget & { readonly policy: string },
   signal: AbortSignal,
 ): Promise<boolean> {
+  const { caches, settings } = deps;
   const namespace = target.pod.metadata?.namespace;
   const own = caches.networkPolicies.get(namespace, target.policy) as LivePolicy | undefined;
   if (!own || mayAdmitOperator([own], target, settings.operator)) return false;
+  return !mayAdmitOperator(await listUserPolicies(deps, namespace, signal), target, settings.operator);
+}
+
+/** @throws an error of the API server */
+export async function listUserPolicies(
+  { client }: NetworkTestDependencies,
+  namespace: string | undefined,
+  signal: AbortSignal,
+): Promise<readonly LivePolicy[]> {
   const query = { namespace, labelSelector: `${label.managedBy}!=${managedBy}` };
-  const { items } = await client.list<LivePolicy>(resources.networkPolicies, query, { signal });
-  return !mayAdmitOperator(items, target, settings.operator);
+  return (await client.list<LivePolicy>(resources.networkPolicies, query, { signal })).items;
 }

@@ -6,12 +6,13 @@
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { splitKey } from "../../../kube/resource-types.ts";
-import type { NetworkVerdict } from "../../core/model/network/policy-evidence.ts";
+import { mayAdmitClients, type NetworkVerdict } from "../../core/model/network/policy-evidence.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { memberAddress } from "../../core/model/pods/ip-families.ts";
+import { isTlsByDefault } from "../../core/model/tls/default-tls.ts";
 import type { WorkOwner } from "../observe/background-work-abort-signal.ts";
-import { isAnswerUnexplained, type NetworkTestDependencies } from "./probe-port.ts";
+import { isAnswerUnexplained, listUserPolicies, type NetworkTestDependencies } from "./probe-port.ts";
 
 /** Some plugins apply a policy several seconds after a pod has started, so a single answer is no evidence. */
 const confirmationMillis = 30_000;
@@ -21,11 +22,14 @@ const retestMillis: Record<NetworkVerdict, number> = {
   Open: 120_000,
   Closed: 600_000,
   Inconclusive: 600_000,
+  Untested: 5_000,
 };
 
 export interface MemberPortState extends WorkOwner {
   /** Whether the last reconcile needs any verdict, and not only that the network is open. */
   awaitsNetworkVerdict?: boolean;
+  /** Whether the user's own NetworkPolicies decide if clients are expected. */
+  needsClientPolicies?: boolean;
   memberPortTest?: MemberPortTest | undefined;
 }
 
@@ -39,6 +43,7 @@ interface MemberPortTest {
   dueAt: number;
   answeredSince?: number | undefined;
   hasMissedAnswer?: boolean;
+  hasClientPolicy?: boolean;
 }
 
 export interface MemberPortTester {
@@ -61,10 +66,13 @@ export function createMemberPortTester(deps: Dependencies): MemberPortTester {
     refresh,
     observe(state, observation) {
       const isReported = findCondition(observation.cluster, "Ready")?.reason === "PolicyNotEnforced";
-      state.awaitsNetworkVerdict = isReported || observedLedger(observation)?.networkTest !== undefined;
+      const { spec } = observation.cluster;
+      const isUndecided = isTlsByDefault(spec) && observation.tls?.record?.networkTest?.result !== "Passed";
+      state.awaitsNetworkVerdict = isReported || isUndecided || observedLedger(observation)?.networkTest !== undefined;
+      state.needsClientPolicies = isTlsByDefault(spec) && spec.network.clients.length === 0;
       state.memberPortTest = currentTest(state.memberPortTest, observation);
       refresh(state);
-      return state.memberPortTest?.verdict ?? "Inconclusive";
+      return state.memberPortTest?.verdict ?? "Untested";
     },
   };
 }
@@ -87,27 +95,31 @@ function currentTest(before: MemberPortTest | undefined, observation: Observatio
 }
 
 async function runProbe(deps: Dependencies, state: MemberPortState, test: MemberPortTest): Promise<void> {
-  const before = test.verdict;
+  const { verdict: before, hasClientPolicy = false } = test;
   test.dueAt = Number.POSITIVE_INFINITY;
   test.verdict = await judge(deps, state, test).catch((error: unknown) => {
     deps.onError(state.key, error);
     const mayRetry = deps.elapsed() - (test.answeredSince ?? 0) < 2 * confirmationMillis;
-    return mayRetry || before === "Open" ? before : "Inconclusive";
+    return mayRetry || before === "Open" ? before : "Untested";
   });
   test.dueAt = deps.elapsed() + (test.hasMissedAnswer ? 0 : retestMillis[test.verdict]);
   const matters = state.awaitsNetworkVerdict || test.verdict === "Open";
-  if (test.verdict !== before && matters && !state.lifetime.aborted) deps.onChange(state.key);
+  const hasChanged = (test.verdict !== before && matters) || (test.hasClientPolicy ?? false) !== hasClientPolicy;
+  if (hasChanged && !state.lifetime.aborted) deps.onChange(state.key);
 }
 
 async function judge(deps: Dependencies, state: MemberPortState, test: MemberPortTest): Promise<NetworkVerdict> {
-  const pod = deps.caches.pods.get(splitKey(state.key)[0], test.pod);
+  const [namespace] = splitKey(state.key);
+  const pod = deps.caches.pods.get(namespace, test.pod);
   const host = pod && memberAddress(pod);
-  if (!pod || host === undefined) return "Inconclusive";
+  if (!pod || host === undefined || !deps.caches.networkPolicies.get(namespace, test.policy)) return "Untested";
   if ((await deps.probe({ host, port: test.port }, state.lifetime)) === "NoAnswer") {
     // A member that has answered may only be busy, so it gets a second chance.
     test.hasMissedAnswer = test.answeredSince !== undefined && !test.hasMissedAnswer;
     if (test.hasMissedAnswer) return test.verdict;
     test.answeredSince = undefined;
+    if (state.needsClientPolicies)
+      test.hasClientPolicy = mayAdmitClients(await listUserPolicies(deps, namespace, state.lifetime), { ...test, pod });
     return "Closed";
   }
   test.hasMissedAnswer = false;

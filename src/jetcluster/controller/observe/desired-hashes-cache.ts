@@ -39,7 +39,7 @@ export function cachedHashes(state: HashState, compute: ComputeHashes, { cluster
 
 /** Returns a key that changes whenever an input of the hashes changes. */
 export function hashKey({ metadata, spec }: JetCluster, engine: Engine): string {
-  // The version and the resources can come from the ledger, so the generation does not cover them.
-  const resolved = [engine.version, JSON.stringify(spec.resources)];
+  // The version, the resources and TLS can come from elsewhere, so the generation does not cover them.
+  const resolved = [engine.version, JSON.stringify(spec.resources), spec.tls?.mode];
   return [metadata.uid, metadata.generation, metadata.annotations?.[annotation.restartAt], ...resolved].join(" ");
 }

@@ -9,6 +9,7 @@ import type { Millis } from "../../../lib/millis.ts";
 import type { RejectedWrite } from "../../../runtime/rejected-write-backoff.ts";
 import type { StatefulSetFacts } from "../../core/model/child-object-facts.ts";
 import type { Observation, RejectedRequest } from "../../core/model/observation.ts";
+import { belongsTo } from "../../core/model/pods/belongs-to-jetcluster.ts";
 import { serviceFamilies } from "../../core/model/pods/ip-families.ts";
 import {
   budgetFacts,
@@ -24,9 +25,12 @@ import {
   newestVersion,
 } from "../../core/model/spec/engine-capabilities.ts";
 import { resolveCluster } from "../../core/model/spec/resolve-cluster.ts";
+import { withDefaultTls } from "../../core/model/tls/default-tls.ts";
+import { readTlsRecord, type TlsRecord } from "../../core/model/tls/tls-record.ts";
 import type { Caches } from "../informer-caches.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
 import { withBegunRestore } from "../restore/begin-standby-restore.ts";
+import { type DefaultTlsTrial, tlsRefusal } from "../tls/try-default-tls.ts";
 import type { JetJobCache } from "../watch-jet-jobs.ts";
 import { type ComputeHashes, cachedHashes } from "./desired-hashes-cache.ts";
 import { findClusterPods, findDataPvcs, findOwnedStatefulSet } from "./find-cluster-objects.ts";
@@ -51,6 +55,8 @@ export interface CacheReaderDependencies {
   readonly jetJobs?: JetJobCache | undefined;
   /** True if the operator has no image configured for saving and restoring archives. */
   readonly withoutArchiveImage?: boolean;
+  /** Without it, no new cluster gets TLS by default. */
+  readonly tryDefaultTls?: DefaultTlsTrial | undefined;
   readonly hashes: ComputeHashes;
   readonly now: () => number;
   /** Returns monotonic time in milliseconds, which changes to the system clock do not affect. */
@@ -67,23 +73,31 @@ export function readCaches(
   const names = childNames(name);
   const found = findOwnedStatefulSet(caches, stored);
   const statefulSet = found && parseStatefulSet(found);
-  const cluster = resolveCluster(stored, statefulSet);
-  const engine = resolveDesiredEngine(cluster, statefulSet);
+  const resolved = resolveCluster(stored, statefulSet);
+  const engine = resolveDesiredEngine(resolved, statefulSet);
   const now = deps.now();
-  const { own, earlier } = findClusterPods(caches, cluster);
-  return {
-    now,
-    cluster,
-    deletionSeenAt: deletionSeenAt(state, cluster, now, deps.elapsed),
+  const { own, earlier } = findClusterPods(caches, resolved);
+  const traces = {
+    cluster: resolved,
     engine,
     statefulSet,
-    pods: podFacts(cluster, own),
-    earlierPods: found ? podFacts(cluster, earlier) : [],
+    pods: podFacts(resolved, own),
+    earlierPods: found ? podFacts(resolved, earlier) : [],
+    claims: claimFacts(resolved, findDataPvcs(caches, resolved)),
+    archive: withBegunRestore(state, archiveFacts(caches, resolved, deps.withoutArchiveImage)),
+  };
+  const refusal = tlsRefusal(state, stored);
+  const mayIssue = deps.tryDefaultTls !== undefined && refusal === undefined;
+  const cluster = withDefaultTls(traces, { record: findTlsRecord(caches, stored), mayIssue });
+  return {
+    ...traces,
+    now,
+    cluster,
+    tlsRefusal: refusal,
+    deletionSeenAt: deletionSeenAt(state, cluster, now, deps.elapsed),
     budget: budgetFacts(caches.podDisruptionBudgets.get(namespace, names.podDisruptionBudget)),
     serviceFamilies: serviceFamilies(caches.services.get(namespace, names.clientService)),
-    claims: claimFacts(cluster, findDataPvcs(caches, cluster)),
     placement: { services: memberServiceFacts(name, caches.services.ownedBy(uid)) },
-    archive: withBegunRestore(state, archiveFacts(caches, cluster, deps.withoutArchiveImage)),
     jetJobs:
       deps.jetJobs &&
       observeJetJobs({ jetJobs: deps.jetJobs, configMaps: caches.configMaps }, state, cluster, deps.elapsed()),
@@ -91,6 +105,12 @@ export function readCaches(
     rejectedRequests: rejectionFacts(state.rejectedWrites.current()),
     ...cachedHashes(state, deps.hashes, { cluster, engine, files: caches.configMaps.get(namespace, names.config) }),
   };
+}
+
+function findTlsRecord({ configMaps }: Caches, { metadata }: JetCluster): TlsRecord | undefined {
+  const configMap = configMaps.get(metadata.namespace, childNames(metadata.name).tlsConfig);
+  const stored = configMap && belongsTo(metadata, configMap) ? readTlsRecord(configMap.data) : undefined;
+  return stored === "Newer" ? undefined : stored;
 }
 
 export function rejectionFacts(rejections: readonly RejectedWrite[]): RejectedRequest[] {

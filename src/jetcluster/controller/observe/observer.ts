@@ -16,6 +16,7 @@ import { isSetInSpec, type ResourceName, resourceNames } from "../../core/model/
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger, runningEngine } from "../../core/model/observed-ledger.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
+import { defaultTlsOrigin } from "../../core/model/tls/default-tls.ts";
 import { unreadableKinds } from "../informer-caches.ts";
 import type { NamespaceLimitsSource } from "../limits/read-namespace-limits.ts";
 import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
@@ -29,6 +30,7 @@ import type { NetworkSource } from "../network/network-source.ts";
 import type { PerClusterState } from "../per-cluster-state.ts";
 import { checkDeletedMembers, type DeletedMemberClients } from "../restore/check-deleted-members.ts";
 import type { TlsSource } from "../tls/tls-source.ts";
+import { tryOnce } from "../tls/try-default-tls.ts";
 import { isUpToDate, mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
 import { isAnyPending, pendingObjects } from "./find-pending-pods-and-pvcs.ts";
 import type { JobSource } from "./list-and-cache-jet-jobs.ts";
@@ -142,7 +144,7 @@ async function observeCluster(
   if (unreadable.length > 0) {
     throw new Error(`missing list or watch permission in namespace ${namespace} for: ${unreadable.join(", ")}`);
   }
-  const cached = readCaches(deps, state, cluster);
+  const cached = await readWithDefaultTlsTried(deps, state, cluster, signal);
   await deps.tls?.prepare(state, cached);
   const deletedMembers = await checkDeletedMembers(deps.deletedMembers, cached, signal);
   const { work } = cached.archive ?? {};
@@ -152,7 +154,12 @@ async function observeCluster(
   const namespaceTerminating = deletionTimestamp !== undefined && (await deps.namespaceTerminating(namespace, signal));
   const limitedResources = mayGetDefaultResources(cached) ? await deps.limitedResources(namespace, signal) : undefined;
   const namespaceLimits = await deps.namespaceLimits?.({ ...cached, members } as Observation, signal);
-  const tls = await deps.tls?.observe(state, { ...cached, members, jobs } as Observation, signal);
+  const unread = { warningEvents: [], claimsAwaitingPod: [], archiveProgress: undefined, stateSize: undefined };
+  const tls = await deps.tls?.observe(
+    state,
+    { ...cached, members, jobs, sides, namespaceTerminating, ...unread },
+    signal,
+  );
   const archiveProgress = await progressRequest;
   // Reread the caches, because a member may have exited during the queries and be back before the next reconcile.
   const cachedAfterQueries = readCaches(deps, state, cluster);
@@ -183,6 +190,18 @@ async function observeCluster(
   };
   const network = await deps.network?.observe(state, observation, signal);
   return { ...observation, network, heldPods: await deps.termination.observe(state, observation, signal) };
+}
+
+async function readWithDefaultTlsTried(
+  deps: ObserverDependencies,
+  state: PerClusterState,
+  cluster: JetCluster,
+  signal: AbortSignal,
+): Promise<CachedObservation> {
+  const cached = readCaches(deps, state, cluster);
+  if (!deps.tryDefaultTls || defaultTlsOrigin(cached.cluster.spec) !== "New") return cached;
+  await tryOnce(deps.tryDefaultTls, state, cluster, signal);
+  return readCaches(deps, state, cluster);
 }
 
 function mayGetDefaultResources({ statefulSet, cluster }: CachedObservation): boolean {

@@ -79,8 +79,12 @@ export interface TlsDependencies {
   readonly log: Pick<Logger, "info">;
   readonly configMaps: Pick<Informer<V1ConfigMap>, "get">;
   readonly rootKey: RootKeySource;
+  /** The simulation replaces it, because keys take too long to generate. */
+  readonly openAuthority?: typeof openAuthority;
   readonly credentials: Pick<OperatorCredentials, "set">;
   readonly readReport: TlsReportReader;
+  /** If false, the network test counts as ended without a result. */
+  readonly testsNetwork: boolean;
   /** Returns monotonic time in milliseconds. */
   readonly elapsed: () => number;
 }
@@ -128,7 +132,7 @@ async function prepare(deps: TlsDependencies, state: TlsState, cached: Members):
   const isCurrent = access?.scope === scope && access.trusted === known.join("") && !isRenewalDue(access.issuedAt, now);
   memory.keyProblem = await problemOf("the operator's root key", async () => {
     if (isCurrent) return;
-    const authority = await openAuthority(await deps.rootKey(), scope, known);
+    const authority = await (deps.openAuthority ?? openAuthority)(await deps.rootKey(), scope, known);
     const { certificate: cert, key } = await authority.issue({ uri: identity(cluster, "operator") }, now);
     const secureContext = createSecureContext({ cert, key, ca: [authority.certificate, ...known] });
     deps.credentials.set(state, { secureContext, servername: serverName(cluster) });
@@ -155,7 +159,8 @@ async function synchronize(pass: Pass): Promise<TlsFacts | undefined> {
   const settings = nextTlsSettings(context, before, {
     authority: authority.certificate,
     quietSince: memory.quietSince,
-    network: state.memberPortTest?.verdict,
+    network: deps.testsNetwork ? state.memberPortTest?.verdict : "Inconclusive",
+    hasClientPolicy: state.memberPortTest?.hasClientPolicy,
   });
   const next = await updateSecrets(pass, authority, { ...before, record: settings });
   const isFinished = !needsTlsFiles(context) && Object.keys(next.secrets).length === 0;
@@ -188,7 +193,8 @@ function mayWrite(context: ClusterContext, record: TlsRecord | undefined): boole
 }
 
 function isSettled(context: ClusterContext, tls: TlsFacts): boolean {
-  const isApplied = tls.record?.stage === targetStage(context.cluster.spec) && podsBehind(context, tls).length === 0;
+  const isApplied =
+    tls.record?.stage === targetStage(context.cluster.spec, tls.record) && podsBehind(context, tls).length === 0;
   return isApplied && tls.problem === undefined && ![...tls.reports.values()].some(({ rejectsFiles }) => rejectsFiles);
 }
 
@@ -200,7 +206,7 @@ async function readReports({ deps, memory, context, writer }: Pass, record: TlsR
     const id = `${uid} ${startedAt}`;
     const last = memory.reports.get(id);
     const isFinal =
-      record?.stage === targetStage(cluster.spec) &&
+      record?.stage === targetStage(cluster.spec, record) &&
       last?.report?.generation === record.generation &&
       !last.report.rejectsFiles;
     const isFresh = last && deps.elapsed() - last.readAt < (isFinal ? tlsTiming.idleMillis : tlsTiming.changeMillis);

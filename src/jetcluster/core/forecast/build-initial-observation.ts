@@ -20,6 +20,7 @@ import { claimFacts, podFacts, statefulSetFacts } from "../model/pods/kubernetes
 import type { PodFacts } from "../model/pods/pod-facts.ts";
 import { desiredEdition, engineCapabilities, newestVersion } from "../model/spec/engine-capabilities.ts";
 import { resolveCluster } from "../model/spec/resolve-cluster.ts";
+import { withDefaultTls } from "../model/tls/default-tls.ts";
 import { jobFacts } from "./simulate-jobs.ts";
 
 /** The Kubernetes objects that belong to a cluster. */
@@ -52,20 +53,25 @@ export function buildInitialObservation(
 ): Observation {
   const statefulSet = objects.statefulSet && statefulSetFacts(objects.statefulSet);
   const ledger = observedLedger({ statefulSet });
-  const cluster = resolveCluster(edited, statefulSet);
-  const { spec, status } = cluster;
+  const resolved = resolveCluster(edited, statefulSet);
+  const { spec, status } = resolved;
   const edition = desiredEdition(spec);
   const engine = engineCapabilities(spec.version ?? ledger?.version ?? status?.version ?? newestVersion, edition);
-  const pods = podFacts(cluster, objects.pods);
-  return {
-    now,
-    cluster,
+  const pods = podFacts(resolved, objects.pods);
+  const traces = {
+    cluster: resolved,
     engine,
     statefulSet,
     pods,
     earlierPods: [],
-    claims: keepsStateWhenStopped({ cluster }) ? claimFacts(cluster, objects.claims) : [],
-    archive: buildArchiveFacts(cluster, objects, ledger),
+    claims: keepsStateWhenStopped({ cluster: resolved }) ? claimFacts(resolved, objects.claims) : [],
+    archive: buildArchiveFacts(resolved, objects, ledger),
+  };
+  const cluster = withDefaultTls(traces, { record: undefined, mayIssue: true });
+  return {
+    ...traces,
+    now,
+    cluster,
     archiveProgress: undefined,
     stateSize: undefined,
     memory: { usage: status?.memory },

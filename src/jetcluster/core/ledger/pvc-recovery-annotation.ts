@@ -18,6 +18,8 @@ const claimRecordSchema = z.object({
   clusterName: z.string(),
   version: z.string(),
   defaultResources: ledgerSchema.shape.defaultResources,
+  /** A later JetCluster without `spec.tls` gets TLS only if this one had it. */
+  hasTls: z.literal(true).optional(),
   quorumBase: z.int(),
   formedSize: z.int().optional(),
   archive: archiveSchema.optional(),
@@ -92,7 +94,7 @@ function isOnlyInArchive({ stopped, operation }: Ledger): boolean {
 }
 
 /** An operator leaves a cluster alone whose stamp has a higher version. Raise it in each release that changes the format. */
-export const stampVersion = 2;
+export const stampVersion = 3;
 
 /**
  * Operators up to 0.7.0 do not look at a stamp's version, and they take a PVC whose stamp they cannot read for an empty one.

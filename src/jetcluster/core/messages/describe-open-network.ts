@@ -1,5 +1,6 @@
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { Observation } from "../model/observation.ts";
+import { fieldAgainstTls } from "../model/tls/default-tls.ts";
 import type { Blocker } from "../plan/step/step.ts";
 import { patchCommand } from "./kubectl-commands.ts";
 
@@ -16,7 +17,7 @@ export function policyNotEnforced(observation: Observation): Blocker {
     needed: "an enforced NetworkPolicy, or your consent to run without one",
     remedies: [
       { action: "turn on the network plugin's enforcement of NetworkPolicies" },
-      ...(observation.cluster.spec.licenseKeySecretRef ? [] : [{ action: "set spec.tls.mode to Required" }]),
+      ...(fieldAgainstTls(observation.cluster.spec) ? [] : [{ action: "set spec.tls.mode to Required" }]),
       { action: "run unprotected", command },
     ],
   };

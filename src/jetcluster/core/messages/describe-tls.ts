@@ -1,4 +1,7 @@
+import type { Remedy } from "../../../api/common/obstacle.ts";
+import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { Blocker } from "../plan/step/step.ts";
+import { patchCommand } from "./kubectl-commands.ts";
 
 export function certificatesUnavailable(problem = "the certificates have not been issued yet"): Blocker {
   return {
@@ -16,4 +19,26 @@ export function certificatesUnavailable(problem = "the certificates have not bee
     ],
     note: "the operator keeps trying",
   };
+}
+
+export function disableTls({ metadata }: JetCluster): Remedy<never> {
+  const command = patchCommand(metadata, { tls: { mode: "Disabled" } });
+  return { action: "turn TLS off, so that only the NetworkPolicy protects the members", command, role: "LastResort" };
+}
+
+/** The ways in for the clients in `spec.network.clients`, on a network that ignores policies. */
+export function admitListedClients({ metadata }: JetCluster): Remedy<never>[] {
+  const patch = (tls: object) => patchCommand(metadata, { tls });
+  return [
+    {
+      action: "name each client and give it its Secret",
+      command: patch({ mode: "Required", clients: [{ name: "app" }] }),
+    },
+    { action: "turn on the network plugin's enforcement of NetworkPolicies" },
+    {
+      action: "admit clients without TLS, which lets any pod read the data and run code on the members",
+      command: patch({ mode: "AllowPlainClients" }),
+      role: "LastResort",
+    },
+  ];
 }

@@ -50,6 +50,8 @@ export interface Observation {
   readonly network?: NetworkVerdict | undefined;
   /** Undefined unless the spec asks for TLS or the cluster still has it, and in a forecast. */
   readonly tls?: TlsFacts | undefined;
+  /** Why a new cluster does not get TLS by default, although its spec allows that. */
+  readonly tlsRefusal?: string | undefined;
   /** The UIDs of the terminating pods whose members wait for a save. */
   readonly heldPods?: readonly string[] | undefined;
   /** The recent load of the jobs. Undefined without load signals. */

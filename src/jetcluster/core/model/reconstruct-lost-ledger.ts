@@ -27,6 +27,7 @@ export interface RecoveredState {
   readonly epoch: number;
   readonly version: string;
   readonly defaultResources?: ClaimRecord["defaultResources"];
+  readonly hasTls?: ClaimRecord["hasTls"];
   /**
    * The engine's cluster ID when the cluster was last seen complete. It is set if the cluster was running and a
    * different ID would mean that its in-memory state is lost.
@@ -84,6 +85,7 @@ export function recoverState(observation: Observation): RecoveredState | undefin
     version: newest?.version ?? status?.version ?? observation.engine.version,
     clusterId: lastClusterId(newest, observation),
     defaultResources: newest?.defaultResources,
+    hasTls: newest?.hasTls,
     unsaved: newest?.unsaved,
     loss: newest?.loss,
     splits: newest?.splits,
@@ -160,4 +162,14 @@ function lastKnownSize(observation: Observation): number {
   const { statefulSet, cluster } = observation;
   const size = Math.max(statefulSet?.replicas ?? 0, sizeToKeepPods(observation));
   return statefulSet && size > 0 ? size : Math.max(size, cluster.status?.replicas || cluster.status?.quorum?.base || 0);
+}
+
+/** Pods that are about to go with their deleted JetCluster count only if its PVC was kept. */
+export function mayHaveState(
+  context: Pick<Observation, "cluster" | "pods" | "earlierPods">,
+  recovered: RecoveredState | undefined,
+): boolean {
+  if (!recovered) return false;
+  if (context.pods.length + context.earlierPods.length > 0) return true;
+  return !recovered.ofPredecessor || recovered.archive !== undefined || keepsStateOnMemberVolumes(context);
 }

@@ -1,9 +1,10 @@
 /**
- * Keeps a new cluster from getting data or jobs on a network that ignores its NetworkPolicy (docs/decisions/0127). The
- * hold is an ordinary stop, after which the start waits.
+ * Keeps a new cluster without TLS from getting data or jobs on a network that ignores its NetworkPolicy (docs/decisions/0127).
+ * The hold is an ordinary stop, after which the start waits.
  */
 
 import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { wantsTls } from "../../../api/jetcluster/spec/tls.ts";
 import { enterHalting } from "../ledger/stop-transitions.ts";
 import { withNextEpoch } from "../ledger/transition-helpers.ts";
 import { describeOpenNetwork, policyNotEnforced } from "../messages/describe-open-network.ts";
@@ -21,7 +22,7 @@ export function withNetworkTest(createStatefulSet: Rule): Rule {
   return (context) => {
     const step = createStatefulSet(context);
     if (step?.kind !== "effect" || step.effect.kind !== "CreateStatefulSet") return step;
-    if (context.network === undefined || !isNew(context)) return step;
+    if (context.network === undefined || wantsTls(context.cluster.spec) || !isNew(context)) return step;
     return { ...step, effect: { ...step.effect, ledger: { ...step.effect.ledger, networkTest: "Due" } } };
   };
 }
@@ -74,6 +75,7 @@ export function holdOnOpenNetwork(context: LedgerContext): Step | undefined {
       // The members are not tested again, because a rule that the operator cannot read may open their metrics port.
       return planEffect(context, { kind: "WriteLedger", ledger: released }, "the network enforces NetworkPolicies");
     case "Inconclusive":
+    case "Untested":
     case undefined: {
       const effect = { kind: "WriteLedger", ledger: { ...released, networkTest: "Due" } } as const;
       return planEffect(context, effect, "ending the hold for the NetworkPolicy");

@@ -16,7 +16,7 @@ import { healthy } from "./checks/cluster-health.ts";
 import { lockHolderKnown } from "./checks/jet-jobs-and-lock.ts";
 import { ledgerReadable, namesFree, notPaused, statefulSetNotDeleting } from "./checks/preconditions.ts";
 import { noSuspicion } from "./checks/splits/merges-and-suspicions.ts";
-import { whenTlsIsReady } from "./checks/tls-ready.ts";
+import { listedClientsAdmitted, whenTlsIsReady } from "./checks/tls-ready.ts";
 import { continueOperation } from "./continue-operation.ts";
 import { holdOnOpenNetwork, testNetworkOfNewMembers, withNetworkTest } from "./hold-on-open-network.ts";
 import { grantJobLock, releaseJobLock, withJobLockRespected } from "./jobs/grant-and-release-job-lock.ts";
@@ -118,6 +118,7 @@ const rules: readonly Rule[] = [
     grantJobLock,
     requires(healthy),
     requires(noSuspicion),
+    requires(listedClientsAdmitted),
     deleteSurplusClaim,
     requires(lockHolderKnown),
     startUpload,

@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { readAuditedRequests } from "../../support/kubernetes/api-requests.ts";
+import { type AuditedRequest, readAuditedRequests } from "../../support/kubernetes/api-requests.ts";
 import type { Release } from "../../support/operator/operator-release.ts";
 import type { Story } from "./story.ts";
 
@@ -25,8 +25,9 @@ export function testIdleOperator(story: Story): void {
   }, 1_800_000);
 }
 
-function isUnexpected({ verb, resource }: { readonly verb: string; readonly resource: string }): boolean {
-  return verb !== "watch" && resource !== "leases";
+/** The operator may not watch its Secrets, so it looks for them with a dry run every five minutes. */
+function isUnexpected({ verb, resource, isDryRun }: AuditedRequest): boolean {
+  return verb !== "watch" && resource !== "leases" && !(resource === "secrets" && isDryRun);
 }
 
 /** The period begins after the last request that the operator makes while the status settles. */

@@ -11,6 +11,7 @@ export interface AuditedRequest {
   readonly at: number;
   readonly answeredAt: number;
   readonly code: number | undefined;
+  readonly isDryRun: boolean;
   /** The request body. It is recorded only for patches of StatefulSets. */
   readonly body: unknown;
 }
@@ -18,6 +19,7 @@ export interface AuditedRequest {
 interface AuditEvent {
   readonly verb: string;
   readonly stage: string;
+  readonly requestURI: string;
   readonly user: { readonly username: string };
   readonly requestReceivedTimestamp: string;
   readonly stageTimestamp: string;
@@ -41,14 +43,17 @@ export function readAuditedRequests(user: string, since: number): AuditedRequest
     .filter((line) => line.includes(`"${user}`))
     .map((line) => JSON.parse(line) as AuditEvent)
     .filter((event) => event.user.username.startsWith(user) && Date.parse(event.requestReceivedTimestamp) >= since)
-    .map(({ verb, objectRef, requestReceivedTimestamp, stageTimestamp, responseStatus, requestObject }) => ({
-      verb,
-      resource: [objectRef?.resource, objectRef?.subresource].filter(Boolean).join("/"),
-      namespace: objectRef?.namespace,
-      name: objectRef?.name,
-      at: Date.parse(requestReceivedTimestamp),
-      answeredAt: Date.parse(stageTimestamp),
-      code: responseStatus?.code,
-      body: requestObject,
-    }));
+    .map(
+      ({ verb, requestURI, objectRef, requestReceivedTimestamp, stageTimestamp, responseStatus, requestObject }) => ({
+        verb,
+        resource: [objectRef?.resource, objectRef?.subresource].filter(Boolean).join("/"),
+        namespace: objectRef?.namespace,
+        name: objectRef?.name,
+        at: Date.parse(requestReceivedTimestamp),
+        answeredAt: Date.parse(stageTimestamp),
+        code: responseStatus?.code,
+        isDryRun: requestURI.includes("dryRun=All"),
+        body: requestObject,
+      }),
+    );
 }

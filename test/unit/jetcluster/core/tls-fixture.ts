@@ -45,7 +45,7 @@ export function observeTls(scenario: TlsCase): Observation & { readonly tls: Tls
 
 function buildRecord(observed: Observation, stage: TlsStage, given: Partial<TlsRecord> = {}): TlsRecord {
   const record: TlsRecord = {
-    v: 1,
+    v: 2,
     firstUid: clusterUid,
     generation,
     stage,

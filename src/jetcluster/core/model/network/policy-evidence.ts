@@ -13,9 +13,10 @@ import { ambientMeshPort, namespaceNameLabel } from "../../desired/network-polic
  * - `Testing`: a result will follow.
  * - `Open`: a closed port keeps answering, and no policy explains that.
  * - `Closed`: the closed port does not answer, although the same pod answers on an open one.
- * - `Inconclusive`: there is nothing to test, or the test proves nothing.
+ * - `Inconclusive`: the port answers, but another policy or a mesh may explain that.
+ * - `Untested`: there is nothing to test, or the test has failed.
  */
-export type NetworkVerdict = "Testing" | "Open" | "Closed" | "Inconclusive";
+export type NetworkVerdict = "Testing" | "Open" | "Closed" | "Inconclusive" | "Untested";
 
 type Labels = Readonly<Record<string, string>>;
 
@@ -50,6 +51,13 @@ export function admittingPolicies(policies: readonly LivePolicy[], pods: readonl
   return policies.filter(
     ({ spec }) => spec?.ingress?.length && pods.some(({ metadata }) => selects(spec.podSelector, metadata?.labels)),
   );
+}
+
+/** Whether one of the policies admits someone to the pod for more than its metrics. */
+export function mayAdmitClients(policies: readonly LivePolicy[], metrics: ProbeTarget): boolean {
+  return admittingPolicies(policies, [metrics.pod])
+    .flatMap(({ spec }) => spec?.ingress ?? [])
+    .some(({ ports }) => !ports?.length || ports.some((each) => each.port !== metrics.port && each.port !== "metrics"));
 }
 
 export function isInAmbientMesh({ metadata }: V1Pod): boolean {

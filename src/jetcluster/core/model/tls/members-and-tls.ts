@@ -5,7 +5,10 @@ import { wantsTls } from "../../../../api/jetcluster/spec/tls.ts";
 import type { TlsStage } from "../../../../api/jetcluster/tls-status.ts";
 import type { Observation } from "../observation.ts";
 import type { PodFacts } from "../pods/pod-facts.ts";
+import { isTlsByDefault } from "./default-tls.ts";
+import { admitsPlainByDefault } from "./plain-clients-by-default.ts";
 import type { TlsFacts } from "./tls-facts.ts";
+import type { TlsRecord } from "./tls-record.ts";
 
 type Members = Pick<Observation, "cluster" | "statefulSet" | "pods">;
 
@@ -25,9 +28,10 @@ export function hasPlainMembers({ statefulSet, pods }: Members): boolean {
   );
 }
 
-export function targetStage({ tls }: JetClusterSpec): TlsStage {
+export function targetStage(spec: JetClusterSpec, record: Pick<TlsRecord, "networkTest"> | undefined): TlsStage {
+  if (isTlsByDefault(spec) && admitsPlainByDefault(spec, record?.networkTest)) return "RequiredOfMembers";
   return ({ Required: "Required", AllowPlainClients: "RequiredOfMembers", Disabled: "Accepted" } as const)[
-    tls?.mode ?? "Disabled"
+    spec.tls?.mode ?? "Disabled"
   ];
 }
 

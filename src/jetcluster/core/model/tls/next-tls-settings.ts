@@ -1,6 +1,7 @@
 /** Decides the next settings of the members: the stage, the clients and the CAs (docs/decisions/0165). */
 
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
+import { wantsTls } from "../../../../api/jetcluster/spec/tls.ts";
 import { type TlsStage, tlsStages } from "../../../../api/jetcluster/tls-status.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
@@ -10,7 +11,9 @@ import { clientAccess, isClosedForRestore } from "../membership/when-clients-may
 import type { NetworkVerdict } from "../network/policy-evidence.ts";
 import { isStopRequested } from "../spec/stop-or-restart-needed.ts";
 import { isEverySecretCurrent, memberSecret } from "./certificate-holders.ts";
+import { isTlsByDefault } from "./default-tls.ts";
 import { hasMembers, hasPlainMembers, plainClients, podsBehind, targetStage } from "./members-and-tls.ts";
+import { isDefaultDecided, type NetworkOutcome, nextNetworkOutcome } from "./plain-clients-by-default.ts";
 import type { TlsFacts } from "./tls-facts.ts";
 import { type TlsRecord, tlsRecordVersion } from "./tls-record.ts";
 
@@ -22,6 +25,8 @@ export interface SettingsInputs {
   readonly authority: string;
   /** The result of the current test of the NetworkPolicy. */
   readonly network?: NetworkVerdict | undefined;
+  /** See `NetworkFinding`. */
+  readonly hasClientPolicy?: boolean | undefined;
   /** See `nextQuietSince`. */
   readonly quietSince: Millis | undefined;
 }
@@ -29,19 +34,36 @@ export interface SettingsInputs {
 export function nextTlsSettings(context: ClusterContext, tls: TlsFacts, inputs: SettingsInputs): TlsRecord {
   const { cluster, now } = context;
   const { record } = tls;
-  const stage = nextStage(context, tls, inputs.quietSince);
+  const networkTest = nextNetworkOutcome(cluster, record, { ...inputs, verdict: inputs.network });
+  const stage = nextStage(context, tls, inputs.quietSince, networkTest);
   const isPolicyEnforced = isEnforced(context, record, inputs.network);
+  const notes = {
+    isPolicyEnforced,
+    networkTest,
+    isWanted: wantsTls(cluster.spec) || undefined,
+    isOpening: isOpening(context, tls, stage) || undefined,
+  };
   const settings = {
     stage,
     clients: (cluster.spec.tls?.clients ?? []).map(({ name }) => name).sort(),
     shutsClientsOut: stage === "Required" && !isPolicyEnforced && mustKeepClientsOut(context),
     authorities: nextAuthorities(context, tls, inputs.authority),
   };
-  if (record && sameJson({ ...record, ...settings }, record)) return { ...record, isPolicyEnforced };
+  if (record && sameJson({ ...record, ...settings }, record)) return { ...record, ...notes };
   // A time differs from the generations that members may still report after the record was lost.
   const generation = Math.max(Math.floor(now), (record?.generation ?? 0) + 1);
   const { firstUid } = knownAuthorities(cluster, record);
-  return { v: tlsRecordVersion, firstUid, secrets: record?.secrets ?? {}, ...settings, isPolicyEnforced, generation };
+  return { v: tlsRecordVersion, firstUid, secrets: record?.secrets ?? {}, ...settings, ...notes, generation };
+}
+
+/** The kubelet updates a file within this time, so a member that is still silent then no longer holds up Ready. */
+const openingMillis = 120_000;
+
+function isOpening({ cluster, pods, now }: ClusterContext, { record, reports }: TlsFacts, stage: TlsStage): boolean {
+  if (!isTlsByDefault(cluster.spec) || !record || stage !== "RequiredOfMembers" || pods.length === 0) return false;
+  if (record.stage === "Required") return true;
+  if (!record.isOpening || now - record.generation > openingMillis) return false;
+  return pods.some(({ name }) => reports.get(name)?.generation !== record.generation);
 }
 
 /** The status has a copy, because members that got another CA without an overlap would refuse each other. */
@@ -76,16 +98,33 @@ function mustKeepClientsOut(context: ClusterContext): boolean {
 export function nextQuietSince(context: ClusterContext, tls: TlsFacts, before: Millis | undefined): Millis | undefined {
   const isQuiet =
     tls.record?.stage === "RequiredOfMembers" && mayTighten(context, tls) && plainClients(tls).length === 0;
-  return isQuiet && targetStage(context.cluster.spec) === "Required" ? (before ?? context.now) : undefined;
+  return isQuiet && targetStage(context.cluster.spec, tls.record) === "Required" ? (before ?? context.now) : undefined;
 }
 
-function nextStage(context: ClusterContext, tls: TlsFacts, quietSince: Millis | undefined): TlsStage {
-  const target = targetStage(context.cluster.spec);
+function nextStage(
+  context: ClusterContext,
+  tls: TlsFacts,
+  quietSince: Millis | undefined,
+  networkTest: NetworkOutcome,
+): TlsStage {
+  const target = targetStage(context.cluster.spec, { networkTest });
   if (!hasMembers(context))
     return target === "Required" && expectsPlainClients(context, tls) ? "RequiredOfMembers" : target;
   if (hasPlainMembers(context) && !context.pods.some(({ hasTls }) => hasTls)) return "Accepted";
   if (!tls.record) return context.cluster.status?.tls?.stage ?? (hasPlainMembers(context) ? "Accepted" : target);
   const { stage } = tls.record;
+  // The last two stages differ only for clients, so no member has to be waited for.
+  if (stage === "Required" && target === "RequiredOfMembers") return target;
+  // Waiting for plain clients to leave would let a stranger keep the cluster open.
+  if (stage === "RequiredOfMembers" && isDefaultDecided(context.cluster.spec, networkTest)) return target;
+  return stepToward(context, tls, { stage, target, quietSince });
+}
+
+function stepToward(
+  context: ClusterContext,
+  tls: TlsFacts,
+  { stage, target, quietSince }: { stage: TlsStage; target: TlsStage; quietSince: Millis | undefined },
+): TlsStage {
   const index = tlsStages.indexOf(stage);
   if (index > tlsStages.indexOf(target))
     return (podsBehind(context, tls).length === 0 && tlsStages[index - 1]) || stage;
@@ -98,6 +137,7 @@ function nextStage(context: ClusterContext, tls: TlsFacts, quietSince: Millis | 
 function expectsPlainClients(context: ClusterContext, { record }: TlsFacts): boolean {
   const { ledger } = context;
   if (!record || record.stage === "Required" || isStopRequested(context)) return false;
+  if (isTlsByDefault(context.cluster.spec)) return false;
   return ledger?.formedSize !== undefined && ledger.networkTest === undefined;
 }
 

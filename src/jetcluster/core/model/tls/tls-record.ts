@@ -8,7 +8,7 @@ import { parseStoredJson } from "../../../../api/common/parse-stored-json.ts";
 import { tlsStages } from "../../../../api/jetcluster/tls-status.ts";
 
 export const tlsRecordKey = "record.json";
-export const tlsRecordVersion = 1;
+export const tlsRecordVersion = 2;
 
 const issuedSecret = z.object({
   issuedAt: z.number(),
@@ -31,6 +31,14 @@ const recordSchema = z.object({
   authorities: z.array(z.string()),
   /** The last result of the network test. A stopped cluster cannot repeat it. */
   isPolicyEnforced: z.boolean(),
+  /** Absent once the spec has said `Disabled`, so that the removal of `spec.tls` does not turn TLS on again. */
+  isWanted: z.literal(true).optional(),
+  /** Only for TLS by default. `Passed`: the test of this JetCluster has ended without finding an open network. */
+  networkTest: z
+    .object({ uid: z.string(), result: z.enum(["Passed", "Open"]), hasClientPolicy: z.literal(true).optional() })
+    .optional(),
+  /** Only for TLS by default: plain clients have just been admitted, and some member has yet to confirm that. */
+  isOpening: z.literal(true).optional(),
   /** By the Secret's name. */
   secrets: z.record(z.string(), issuedSecret),
 });
@@ -41,9 +49,21 @@ export type IssuedSecret = z.output<typeof issuedSecret>;
 /** The schema fixes the order of the fields, so that a record that has been read is written the same way again. */
 export const writeTlsRecord = (record: TlsRecord) => JSON.stringify(recordSchema.parse(record));
 
+type ReadRecord = TlsRecord | "Newer" | undefined;
+
+/** Each reconcile reads the record several times, and the cache never changes an object. */
+const readRecords = new WeakMap<object, ReadRecord>();
+const anyRecordSchema = z.looseObject({ v: z.int() });
+
 /** @returns undefined if the record is missing or damaged. It is then rebuilt. */
-export function readTlsRecord(data: Readonly<Record<string, string>> | undefined): TlsRecord | "Newer" | undefined {
-  const stored = parseStoredJson(z.looseObject({ v: z.int() }), data?.[tlsRecordKey]);
+export function readTlsRecord(data: Readonly<Record<string, string>> | undefined): ReadRecord {
+  if (data && !readRecords.has(data)) readRecords.set(data, parseRecord(data[tlsRecordKey]));
+  return data && readRecords.get(data);
+}
+
+function parseRecord(text: string | undefined): ReadRecord {
+  const stored = parseStoredJson(anyRecordSchema, text);
   if (stored && stored.v > tlsRecordVersion) return "Newer";
-  return recordSchema.safeParse(stored).data;
+  // Version 2 added only optional fields.
+  return recordSchema.safeParse(stored && { ...stored, v: tlsRecordVersion }).data;
 }

@@ -1,10 +1,12 @@
 /** Gates for the steps that create members or change their template. A forecast has no facts about TLS, and passes. */
 
 import { wantsTls } from "../../../../api/jetcluster/spec/tls.ts";
-import { certificatesUnavailable } from "../../messages/describe-tls.ts";
+import { certificatesUnavailable, disableTls } from "../../messages/describe-tls.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { helperSecret, memberSecret } from "../../model/tls/certificate-holders.ts";
+import { fieldAgainstTls, isTlsByDefault } from "../../model/tls/default-tls.ts";
 import { hasPlainMembers, podsBehind } from "../../model/tls/members-and-tls.ts";
+import { expectsClients, isDefaultDecided } from "../../model/tls/plain-clients-by-default.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
 
@@ -16,6 +18,40 @@ export const certificatesIssued: Gate = (context) => {
   const fitsMembers = tls.record?.stage === "Accepted" || !hasPlainMembers(context) || context.statefulSet?.hasTls;
   const isReady = tls.hasAuthority && [memberSecret(cluster), helperSecret(cluster)].every(isValid) && fitsMembers;
   return isReady ? undefined : certificatesUnavailable(tls.problem);
+};
+
+/** The API server accepts such an edit, because it cannot see the default. Turning TLS off is left to the user. */
+export const defaultTlsFitsSpec: Gate = ({ cluster }) => {
+  const field = isTlsByDefault(cluster.spec) ? fieldAgainstTls(cluster.spec) : undefined;
+  if (field === undefined) return undefined;
+  return {
+    check: "TlsUnsupported",
+    observed: `the cluster has TLS by default, which does not work with the value of ${field}`,
+    needed: "a spec that works with TLS, or your consent to turn TLS off",
+    remedies: [{ action: `revert ${field}` }, disableTls(cluster)],
+  };
+};
+
+/** A client that has waited for Ready must not be refused because the default is still undecided. */
+export const listedClientsAdmitted: Gate = ({ cluster: { spec }, tls }) => {
+  const { record } = tls ?? {};
+  if (!record || !isTlsByDefault(spec)) return undefined;
+  const isDecided = isDefaultDecided(spec, record.networkTest);
+  if (record.stage === "Required" && !isDecided && expectsClients(spec, record.networkTest)) {
+    return {
+      check: "PolicyUnchecked",
+      observed: "the operator is testing whether the network enforces the cluster's NetworkPolicy",
+      needed: "the result, before the clients in spec.network.clients may connect without TLS",
+      remedies: [{ action: "wait: the test takes a few seconds, or half a minute if a closed port answers" }],
+    };
+  }
+  if (!record.isOpening) return undefined;
+  return {
+    check: "TlsChanging",
+    observed: "the members have new settings, which admit clients without TLS",
+    needed: "a confirmation from every member",
+    remedies: [{ action: "wait: that takes a few seconds, and at most two minutes" }],
+  };
 };
 
 /** A member without TLS can join only members that dial it in plain text. */
@@ -40,6 +76,8 @@ export function whenTlsIsReady(context: ClusterContext, step: Step): Step {
   const writesTemplate = effect.kind === "CreateStatefulSet" || effect.kind === "WriteTemplate";
   const addsTlsMembers = effect.kind === "Scale" && effect.to > effect.from && context.statefulSet?.hasTls;
   if (!writesTemplate && !addsTlsMembers) return step;
-  const blocker = certificatesIssued(context) ?? (writesTemplate ? plainMembersAdmitted(context) : undefined);
+  const blocker =
+    certificatesIssued(context) ??
+    (writesTemplate ? (defaultTlsFitsSpec(context) ?? plainMembersAdmitted(context)) : undefined);
   return blocker ? waitOrBlocked(blocker) : step;
 }

@@ -64,10 +64,11 @@ function createStatefulSet(context: ClusterContext): Step {
     : openLedger({ ...start, version: context.engine.version, size: desiredReplicas(context.cluster.spec) });
   const replicas = expectedReplicas(ledger) ?? 1;
   const because = startsWithoutBackup(context) ? ", empty because the bucket has no backup yet" : "";
+  const withoutTls = context.tlsRefusal === undefined ? "" : `, without TLS (${context.tlsRefusal})`;
   const message =
     recovered && !recovered.ofPredecessor
       ? `the StatefulSet was deleted: creating it again with the ${formatCount(replicas, "member")} that it had`
-      : `forming a cluster of ${formatCount(replicas, "member")}${because}`;
+      : `forming a cluster of ${formatCount(replicas, "member")}${because}${withoutTls}`;
   return planEffect(context, { kind: "CreateStatefulSet", replicas, ledger }, message);
 }
 

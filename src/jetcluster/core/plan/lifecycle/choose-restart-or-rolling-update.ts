@@ -3,7 +3,7 @@ import { anyPodStuck, noPodRuns } from "../../model/pods/find-stuck-and-non-memb
 import { type NextWindow, nextWindow } from "../../model/spec/maintenance-windows.ts";
 import { needsFullRestart, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { protectionNotRaisedAbove } from "../checks/split-brain-minimum-size.ts";
-import { certificatesIssued } from "../checks/tls-ready.ts";
+import { certificatesIssued, defaultTlsFitsSpec } from "../checks/tls-ready.ts";
 import { anySidecarFails } from "../checks/when-to-ignore-unready-sidecars.ts";
 import { beginRollingUpdate } from "../scaling/rolling-update.ts";
 import { updateRemainingPods } from "../scaling/update-remaining-pods.ts";
@@ -40,7 +40,7 @@ interface PodChange {
 function pendingPodChange(context: LedgerContext): PodChange | undefined {
   const size = context.replicas;
   const unusable = podSpecChanged(context)
-    ? (protectionNotRaisedAbove(context, size) ?? certificatesIssued(context))
+    ? (protectionNotRaisedAbove(context, size) ?? defaultTlsFitsSpec(context) ?? certificatesIssued(context))
     : undefined;
   if (unusable) return { kind: "Rollout", step: blocked(unusable), restartsMembers: true };
   if (needsFullRestart(context)) {

@@ -1,4 +1,3 @@
-import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { DefaultResources, Ledger } from "../../ledger/ledger.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import {
@@ -7,7 +6,7 @@ import {
   isSmallCopy,
   recordedDefaultResources,
 } from "../../model/memory/default-resources.ts";
-import { type RecoveredState, recoverState } from "../../model/reconstruct-lost-ledger.ts";
+import { mayHaveState, recoverState } from "../../model/reconstruct-lost-ledger.ts";
 import type { Rule } from "../rule-combinators.ts";
 
 /** Adds the members' default resources to the ledger that a rule creates or rebuilds. */
@@ -33,11 +32,4 @@ function defaultsToRecord(context: ClusterContext, { archive }: Ledger): Default
     return mayNeedMore ? {} : chooseDefaultResources(cluster.spec, limitedResources);
   }
   return recovered?.defaultResources ?? inferDefaultResources(cluster.status?.inEffect?.resources);
-}
-
-/** Pods that are about to go with their deleted JetCluster count only if its PVC was kept. */
-function mayHaveState(context: ClusterContext, recovered: RecoveredState | undefined): boolean {
-  if (!recovered) return false;
-  if (context.pods.length + context.earlierPods.length > 0) return true;
-  return !recovered.ofPredecessor || recovered.archive !== undefined || keepsStateOnMemberVolumes(context);
 }

@@ -4,11 +4,14 @@ import { isLedgerIdle } from "../../ledger/ledger.ts";
 import { totalLoss } from "../../ledger/loss-record.ts";
 import type { OperationKind } from "../../ledger/operation.ts";
 import { policyNotEnforced } from "../../messages/describe-open-network.ts";
+import { admitListedClients } from "../../messages/describe-tls.ts";
 import { isUpload } from "../../model/archive/find-archive-job.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
 import { currentClusterSize, targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { refusesListedClients } from "../../model/tls/plain-clients-by-default.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
 import { noSuspicion } from "../../plan/checks/splits/merges-and-suspicions.ts";
+import { listedClientsAdmitted } from "../../plan/checks/tls-ready.ts";
 import type { Step } from "../../plan/step/step.ts";
 import { previousCondition } from "../carry-over-previous-status.ts";
 import { type Assessment, explainCheckWithOperation } from "../condition-inputs.ts";
@@ -74,16 +77,18 @@ function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult
   if (refused && (refused.check !== "Paused" || !hasDesiredSize(assessment))) {
     return { type, status: "False", reason: refused.check, message: explainCheckWithOperation(assessment, refused) };
   }
+  const awaited = listedClientsAdmitted(assessment.context);
+  if (awaited) return { type, status: "False", reason: awaited.check, message: obstacleMessage(awaited) };
   // The cluster works, so clients and `kubectl wait` can continue. The reason is what `kubectl get` shows as STATUS.
   const loss = assessment.losses.reported?.blocker ?? assessment.losses.split;
   if (loss) {
     const message = `All members are connected, but ${loss.observed}. See the condition StateLost.`;
     return { type, status: "True", reason: loss.check, message };
   }
-  if (isNetworkOpen(assessment)) {
-    const open = policyNotEnforced(assessment.context);
+  const open = openNetwork(assessment);
+  if (open) {
     const message = `All members are connected, but ${open.observed}. ${capitalizeSentence(describeRemedies(open))}.`;
-    return { type, status: "True", reason: "PolicyNotEnforced", message };
+    return { type, status: "True", reason: open.check, message };
   }
   return {
     type,
@@ -92,6 +97,18 @@ function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult
     message:
       size === 1 ? "The only member is ready." : `All ${size} members are connected, and all backups are in place.`,
   };
+}
+
+function openNetwork(assessment: Assessment) {
+  const { context, cluster } = assessment;
+  if (!refusesListedClients(cluster.spec, context.tls?.record))
+    return isNetworkOpen(assessment) ? policyNotEnforced(context) : undefined;
+  return {
+    check: "ClientsNeedCertificates",
+    observed: "the network ignores NetworkPolicies, so the clients in spec.network.clients need a certificate",
+    needed: "clients with a certificate",
+    remedies: admitListedClients(cluster),
+  } as const;
 }
 
 /** A new operator process keeps the report until its own test has ended. */

@@ -2,10 +2,11 @@ import { inspect } from "../../../../api/common/obstacle.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import { wantsTls } from "../../../../api/jetcluster/spec/tls.ts";
 import { maxAuthorities, maxPlainClients } from "../../../../api/jetcluster/tls-status.ts";
-import { certificatesUnavailable } from "../../messages/describe-tls.ts";
+import { certificatesUnavailable, disableTls } from "../../messages/describe-tls.ts";
 import { restartCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { canonicalAddress } from "../../model/pods/ip-families.ts";
+import { isTlsByDefault } from "../../model/tls/default-tls.ts";
 import { hasPlainMembers, plainClients, podsBehind, targetStage } from "../../model/tls/members-and-tls.ts";
 import { quietMillis } from "../../model/tls/next-tls-settings.ts";
 import type { TlsFacts } from "../../model/tls/tls-facts.ts";
@@ -29,6 +30,7 @@ export function tlsInEffect(assessment: Assessment): ConditionResult {
   return (
     unknownIfStopped(assessment, type) ??
     rejectedFiles(context, tls) ??
+    failedStart(context, tls) ??
     unfinishedChange(context, tls, tls.record) ??
     inEffect(context, tls, tls.record)
   );
@@ -45,9 +47,21 @@ function rejectedFiles({ cluster, now }: ClusterContext, { reports }: TlsFacts):
   return { type, status: "False", reason: "CertificatesUnavailable", ...reporting(obstacle) };
 }
 
-function unfinishedChange(context: ClusterContext, tls: TlsFacts, { stage }: TlsRecord): ConditionResult | undefined {
+/** The agent ends a member that it cannot protect, and a user who never asked for TLS would not suspect it. */
+function failedStart({ cluster, pods }: ClusterContext, { reports }: TlsFacts): ConditionResult | undefined {
+  const pod = pods.find(({ hasTls, awaitsRestart }) => hasTls && awaitsRestart);
+  if (!pod || !isTlsByDefault(cluster.spec) || reports.size > 0) return undefined;
+  const { command } = disableTls(cluster);
+  const message =
+    `No member runs. If the log of ${pod.name} says "TLS cannot start", its engine does not work with the TLS that ` +
+    `clusters have by default. To run without it: ${command}`;
+  return { type, status: "Unknown", reason: "MembersUnknown", message };
+}
+
+function unfinishedChange(context: ClusterContext, tls: TlsFacts, record: TlsRecord): ConditionResult | undefined {
+  const { stage } = record;
   const changing = (message: string) => ({ type, status: "False", reason: "TlsChanging", message }) as const;
-  const target = targetStage(context.cluster.spec);
+  const target = targetStage(context.cluster.spec, record);
   if (!wantsTls(context.cluster.spec)) return changing("TLS is being turned off.");
   if (hasPlainMembers(context)) return changing("Some members have no TLS until a rolling update has replaced them.");
   const behind = podsBehind(context, tls).map(({ name }) => name);
@@ -82,7 +96,11 @@ function inEffect({ cluster, pods }: ClusterContext, { reports }: TlsFacts, reco
     return { type, status: "Unknown", reason: "MembersUnknown", message };
   }
   const earlierCa = `The CA was replaced, and the earlier one is trusted until the members restart: ${restartCommand(cluster.metadata)}`;
+  const needsNames = isTlsByDefault(cluster.spec) && record.stage === "Required";
   const notes = [
+    ...(needsNames
+      ? ["To give a client one, set spec.tls.mode to Required and name the client in spec.tls.clients."]
+      : []),
     ...(record.shutsClientsOut ? ["Clients are refused until the cluster has been stopped or restored."] : []),
     ...(record.authorities.length > 1 ? [earlierCa] : []),
   ];

@@ -185,5 +185,5 @@ test("leaves a PVC alone that a newer operator has stamped", async () => {
       "cluster-uid",
     );
   expect(await writtenRecords(empty, archiving, facts("damaged"))).toHaveLength(1);
-  expect(await writtenRecords(empty, archiving, facts('{"v":3}'))).toEqual([]);
+  expect(await writtenRecords(empty, archiving, facts('{"v":99}'))).toEqual([]);
 });

@@ -55,16 +55,12 @@ test("the test ends after a minute if the policies cannot be listed", async () =
   const { verdictAt } = openNetwork(() => {
     throw new Error("forbidden");
   });
-  expect([await verdictAt(0), await verdictAt(40), await verdictAt(60)]).toEqual([
-    "Testing",
-    "Testing",
-    "Inconclusive",
-  ]);
+  expect([await verdictAt(0), await verdictAt(40), await verdictAt(60)]).toEqual(["Testing", "Testing", "Untested"]);
 });
 
 test("a cluster without a policy is not tested", async () => {
   const observation = observe({ size: 3, spec: { network: { policy: "None" } } });
-  expect(await openNetwork().verdictAt(0, observation)).toBe("Inconclusive");
+  expect(await openNetwork().verdictAt(0, observation)).toBe("Untested");
 });
 
 test("1,000 held clusters create one test pod", async () => {

@@ -177,7 +177,7 @@ describe("records on PVCs", () => {
   });
 
   test("of a newer operator are recognized, regardless of their other fields", () => {
-    expect(readStamp('{"v":3,"record":7}')).toEqual({ stamp: undefined, newerStampVersion: 3 });
+    expect(readStamp('{"v":99,"record":7}')).toEqual({ stamp: undefined, newerStampVersion: 99 });
   });
 
   test("look like the archive of another cluster to an operator that ignores their version", () => {

@@ -173,8 +173,8 @@ test("the stored record of version 1 is read, a newer one is refused, and a dama
     '{"v":1,"firstUid":"u","secrets":{"a-member-tls":{"issuedAt":1,"expiresAt":2,"inputs":"h"}},' +
     '"stage":"Required","clients":["web"],"shutsClientsOut":false,"isPolicyEnforced":true,"authorities":["pem"],"generation":3}';
   const read = (text: string) => readTlsRecord({ "record.json": text });
-  expect([stored, '{"v":2}', stored.slice(1), ""].map(read)).toEqual([
-    JSON.parse(stored),
+  expect([stored, '{"v":3}', stored.slice(1), ""].map(read)).toEqual([
+    { ...JSON.parse(stored), v: 2 },
     "Newer",
     undefined,
     undefined,
