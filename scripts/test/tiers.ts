@@ -57,7 +57,7 @@ export const fullOnlyFiles = [
   // backup/automatic-restore has a short restore of one map.
   ...paths("integration", ["archive/partial-restore"]),
   // engine/tls has members that require TLS from their start.
-  ...paths("integration", ["engine/tls-changes"]),
+  ...paths("integration", ["engine/tls-changes", "engine/tls-other-clients"]),
   // archive/archive-job saves and restores with the lanes that the machine allows.
   ...paths("integration", ["archive/lanes"]),
   // archive/event-journals has the ordinary cases.

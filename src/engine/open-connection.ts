@@ -7,7 +7,13 @@ import { readFileSync } from "node:fs";
 import { connect, type OnReadOpts, type Socket } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
-import { connect as connectWithTls, createSecureContext, type SecureContext } from "node:tls";
+import {
+  type ConnectionOptions,
+  checkServerIdentity,
+  connect as connectWithTls,
+  createSecureContext,
+  type SecureContext,
+} from "node:tls";
 import { tlsVariables } from "../hazelcast/agent/tls-variables.ts";
 import type { MemberAddress } from "./allowed-address-policy.ts";
 
@@ -42,11 +48,19 @@ export function chooseTlsWith(lookup: TlsLookup): void {
   lookUpTls = lookup;
 }
 
+/** With this name, a member presents the operator's certificate instead of the user's (src/tls/jettls/CertificateChoice.java). */
+function askForIssuedCertificate({ servername }: ClientTls): ConnectionOptions {
+  return {
+    servername: "jet-operator.invalid",
+    checkServerIdentity: (_, certificate) => checkServerIdentity(servername, certificate),
+  };
+}
+
 /** With TLS, nothing that is written leaves the process before the member's certificate has been verified. */
 export function openConnection(address: MemberAddress, onread?: OnReadOpts): Socket {
   const options = { host: address.host, port: address.port, ...(onread && { onread }) };
   const tls = lookUpTls(address);
   return tls
-    ? connectWithTls({ ...options, ...tls, rejectUnauthorized: true }).setNoDelay()
+    ? connectWithTls({ ...options, ...tls, ...askForIssuedCertificate(tls), rejectUnauthorized: true }).setNoDelay()
     : connect({ ...options, noDelay: true });
 }

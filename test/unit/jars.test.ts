@@ -50,8 +50,8 @@ describe("the ConfigMap of a cluster that needs all of the operator's classes", 
   });
 });
 
-test("the JAR for TLS, which clusters with TLS and Java clients add, takes less than 70 KiB", () => {
-  expect(Buffer.byteLength(tlsJar, "base64")).toBeLessThan(70 * KiB);
+test("the JAR for TLS, which clusters with TLS and Java clients add, takes less than 80 KiB", () => {
+  expect(Buffer.byteLength(tlsJar, "base64")).toBeLessThan(80 * KiB);
 });
 
 test("the launcher, which the operator receives once for each JetJob, takes less than 256 KiB in Base64", () => {

@@ -1,4 +1,4 @@
-import type { TlsReport } from "../../hazelcast/agent/tls-report.ts";
+import { secretProblems, type TlsReport } from "../../hazelcast/agent/tls-report.ts";
 import { podAddressPolicy } from "../allowed-address-policy.ts";
 import { type MemberTarget, requester } from "../jobs/client.ts";
 import { newestMetrics } from "../protocol/messages/member-metrics.ts";
@@ -20,7 +20,15 @@ export function createTlsReportReader(): TlsReportReader {
   };
 }
 
-const metricNames = ["tlsGeneration", "tlsCertificateExpiry", "tlsFilesRejected", "tlsPlainClient", "tlsRefusals"];
+const metricNames = [
+  "tlsGeneration",
+  "tlsCertificateExpiry",
+  "tlsFilesRejected",
+  "tlsSecretExpiry",
+  "tlsSecretProblem",
+  "tlsPlainClient",
+  "tlsRefusals",
+];
 
 function parseTlsReport(blob: Buffer): TlsReport | undefined {
   const measured = readMetricsBlob(blob, metricNames).filter(({ prefix }) => prefix === "jetOperator");
@@ -31,6 +39,8 @@ function parseTlsReport(blob: Buffer): TlsReport | undefined {
     generation,
     expiresAt,
     rejectsFiles: named("tlsFilesRejected")[0]?.value === 1,
+    secretExpiresAt: named("tlsSecretExpiry")[0]?.value || undefined,
+    secretProblem: secretProblems[(named("tlsSecretProblem")[0]?.value ?? 0) - 1],
     plainClients: named("tlsPlainClient").map(({ subject }) => subject),
     refusals: named("tlsRefusals").reduce((sum, { value }) => sum + value, 0),
   };

@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
@@ -38,15 +39,24 @@ public final class Credentials {
     private static final int CACHED_SESSIONS = 64;
 
     public final OwnCertificate own;
+    /** Null unless a member presents the user's certificate instead. */
+    public final OwnCertificate user;
+
     public final Trust trust;
 
     private final SSLContext context = SSLContext.getInstance("TLS");
     private final SSLParameters parameters;
 
     public Credentials(OwnCertificate own, Trust trust) throws GeneralSecurityException {
+        this(own, null, trust);
+    }
+
+    public Credentials(OwnCertificate own, OwnCertificate user, Trust trust) throws GeneralSecurityException {
         this.own = own;
+        this.user = user;
         this.trust = trust;
-        context.init(own.keyManagers, new TrustManager[] {new PeerCheck()}, null);
+        KeyManager keys = user == null ? own.keyManager : new CertificateChoice(own, user);
+        context.init(new KeyManager[] {keys}, new TrustManager[] {new PeerCheck()}, null);
         context.getServerSessionContext().setSessionCacheSize(CACHED_SESSIONS);
         context.getClientSessionContext().setSessionCacheSize(CACHED_SESSIONS);
         SSLParameters supported = context.getSupportedSSLParameters();

@@ -53,6 +53,20 @@ final class Pem {
         return found;
     }
 
+    /** Skips what the JDK cannot read, because one of the user's CAs must not keep a member from starting. */
+    static List<X509Certificate> authorities(byte[] file) throws CertificateException {
+        List<X509Certificate> found = new ArrayList<>();
+        Matcher block = CERTIFICATE.matcher(new String(file, ISO_8859_1));
+        while (block.find()) {
+            try {
+                found.addAll(certificates("ca.crt", block.group().getBytes(ISO_8859_1)));
+            } catch (CertificateException damaged) {
+                // The certificates of this CA are reported as untrusted.
+            }
+        }
+        return found.isEmpty() ? certificates("ca.crt", file) : found;
+    }
+
     /** The JDK reads only PKCS#8, whereas cert-manager writes PKCS#1 and SEC1 by default. */
     static PrivateKey privateKey(byte[] file, PublicKey certified) throws GeneralSecurityException {
         Matcher block = KEY.matcher(new String(file, ISO_8859_1));

@@ -45,9 +45,13 @@ public final class Trust {
     private final Set<String> clients;
 
     public Trust(byte[] caFile, String member, Set<String> clients) throws CertificateException {
-        this.authorities = Pem.certificates("ca.crt", caFile);
+        this.authorities = Pem.authorities(caFile);
         this.member = member;
         this.clients = clients;
+    }
+
+    public Trust withAuthorities(byte[] caFile) throws CertificateException {
+        return new Trust(caFile, member, clients);
     }
 
     public Peer identify(List<X509Certificate> chain, Side side) throws Refusal {

@@ -1,5 +1,6 @@
 /** A new cluster with TLS, on a network that ignores NetworkPolicies. Each test depends on the one before. */
 
+import { X509Certificate } from "node:crypto";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -10,8 +11,10 @@ import { clusterHost, up } from "../../cluster/cluster.ts";
 import { nodeProcesses } from "../../cluster/holder.ts";
 import { nodePlans } from "../../cluster/paths.ts";
 import { run } from "../../cluster/run.ts";
+import { createCompanyIssuer, type KeyPair } from "../../integration/engine/tls-files.ts";
 import { backUp } from "../support/archive/total-loss.ts";
 import type { EngineClient } from "../support/clients/clients.ts";
+import { startSteadyWrites } from "../support/clients/steady-writes.ts";
 import { testedJob } from "../support/jobs/jet-jobs.ts";
 import { podUids } from "../support/jobs/job-cluster.ts";
 import {
@@ -57,6 +60,9 @@ const job = testedJob(cluster, "counter", () => operator);
 const apply = (fields: JetClusterSpecInput = {}) =>
   cluster.apply({ ...jetJobClusterSpec(version, 3), tls: { mode: "Required", clients }, ...fields });
 let reader: EngineClient;
+const tlsMessage = async () => condition(await cluster.read(), "TlsInEffect")?.message;
+const waitForMessage = (text: string) =>
+  withPromptFiles(cluster, () => expect.poll(tlsMessage, { ...polling, timeout: 400_000 }).toContain(text));
 
 printOnFailure(cluster, () => operator);
 
@@ -133,6 +139,7 @@ test("restarts a member without the operator, which then returns without its roo
   const before = await podUids(cluster);
   const authorities = () => cluster.kubectl("get", "secret", "orders-client-web-tls", "-o=jsonpath={.data.ca\\.crt}");
   const firstAuthority = await authorities();
+  await using writes = startSteadyWrites("new-ca", () => reader);
   await operator.uninstall();
   await clusterHost.kubectl(["delete", "secret", "-n", operator.namespace, "tls-root-tls"]);
   expect(signalMembers((await cluster.pods()).slice(-1), "SIGKILL")).toBe(true);
@@ -145,7 +152,66 @@ test("restarts a member without the operator, which then returns without its roo
   await cluster.ready(3);
   reader = await tlsReader(cluster, reader);
   await expectExact(reader, job.name, ["v1", "v2"]);
+  await writes.expectNoneLost();
   expect(await podUids(cluster)).toEqual(before);
+});
+
+const company = await createCompanyIssuer();
+const own = { mode: "Required", clients, secretName: "orders-members", caBundle: company.root.cert } as const;
+const memberUri = `jet://${namespace}/orders/member`;
+const expiryOf = ({ cert }: KeyPair) => `expires at ${new X509Certificate(cert).validToDate.toISOString()}`;
+
+function putOwnSecret(method: "POST" | "PUT", { cert, key }: KeyPair): Promise<unknown> {
+  const stringData = { "tls.crt": cert, "tls.key": key, "ca.crt": company.root.cert };
+  const path = `/api/v1/namespaces/${namespace}/secrets${method === "PUT" ? `/${own.secretName}` : ""}`;
+  return cluster.api.request(method, path, {
+    metadata: { name: own.secretName },
+    type: "kubernetes.io/tls",
+    stringData,
+  });
+}
+
+test("drops the earlier CA after a rolling update, which does not need the user's missing Secret", async () => {
+  await using writes = startSteadyWrites("dropped-ca", () => reader);
+  await apply({ tls: own });
+  await cluster.waitFor("the end of the earlier CA", ({ status }) => status?.tls?.authorities?.length === 1);
+  await waitForMessage("orders-members is missing or incomplete");
+  await cluster.ready(3);
+  await expectExact(reader, job.name, ["v1", "v2"]);
+  await writes.expectNoneLost();
+});
+
+test("adopts and renews the user's certificate without a restart or a failed write", async () => {
+  reader = await tlsReader(cluster, reader);
+  const starts = async () => (await memberLogs(cluster)).match(/Start executing job/g)?.length;
+  const before = { pods: await podUids(cluster), starts: await starts() };
+  expect(before.starts).toBeGreaterThan(0);
+  await using writes = startSteadyWrites("renewal", () => reader);
+  const [first, renewed] = [await company.issue(memberUri), await company.issue(memberUri, 5)];
+  await putOwnSecret("POST", first);
+  await waitForMessage(expiryOf(first));
+  await putOwnSecret("PUT", renewed);
+  // The status of a settled cluster would show the renewal only after five minutes.
+  const line = `The user's certificate ${expiryOf(renewed).replace(".000", "")}`;
+  const renewals = async () => (await memberLogs(cluster)).split(line).length - 1;
+  await withPromptFiles(cluster, () => expect.poll(renewals, polling).toBe(3));
+  await expectExact(reader, job.name, ["v1", "v2"]);
+  await writes.expectNoneLost();
+  expect(writes.failures()).toBe(0);
+  expect({ pods: await podUids(cluster), starts: await starts() }).toEqual(before);
+});
+
+test("a member rejoins with the user's certificate, and the cluster returns to the operator's", async () => {
+  await cluster.kubectl("delete", "pod", "orders-2");
+  await cluster.ready(3);
+  reader = await tlsReader(cluster, reader);
+  await using writes = startSteadyWrites("return", () => reader);
+  await apply();
+  await waitForTls(cluster, "TlsRequired");
+  expect(await tlsMessage()).not.toContain("your certificate");
+  await cluster.ready(3);
+  await expectExact(reader, job.name, ["v1", "v2"]);
+  await writes.expectNoneLost();
 });
 
 test("ends the connections of a client that is removed", async () => {

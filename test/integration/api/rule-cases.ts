@@ -463,6 +463,12 @@ const engineKeyCases: readonly RejectedCase[] = [
 
 const tls = { mode: "Required" };
 const tlsCases: readonly RejectedCase[] = [
+  { at: "spec.tls", message: "secretName needs caBundle", spec: { tls: { ...tls, secretName: "own" } } },
+  ...["LS0tLS1CRUdJTiBD", "-----BEGIN CERTIFICATE-----\n-----BEGIN EC PRIVATE KEY-----"].map((caBundle) => ({
+    at: "spec.tls.caBundle",
+    message: "must be certificates in PEM",
+    spec: { tls: { ...tls, caBundle } },
+  })),
   { at: "spec", message: "tls works only with the open-source engine", spec: { tls, ...license } },
   {
     at: "spec",

@@ -1,6 +1,6 @@
 /** Certificates from openssl, and the directories from which members and clients read them. */
 
-import { randomBytes } from "node:crypto";
+import { createPrivateKey, randomBytes } from "node:crypto";
 import { mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -24,25 +24,51 @@ export interface MemberSettings {
   readonly clients: readonly string[];
 }
 
-export const createAuthority = () => createPair(["-subj", "/CN=authority"]);
+const ecKey = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"];
+
+export const createAuthority = () => createPair([...ecKey, "-subj", "/CN=authority"]);
 
 export function issue(authority: KeyPair, uri: string, days = 2): Promise<KeyPair> {
-  const isMember = uri.endsWith("/member");
-  const extensions = [
-    "basicConstraints=CA:FALSE",
-    `subjectAltName=URI:${uri}${isMember ? ",DNS:orders.shop.svc" : ""}`,
-    `extendedKeyUsage=clientAuth${isMember ? ",serverAuth" : ""}`,
-  ];
-  const options = ["-subj", "/CN=leaf", "-days", String(days), "-CA", "ca.crt", "-CAkey", "ca.key"];
-  const files = { "ca.crt": authority.cert, "ca.key": authority.key };
-  return createPair([...options, ...extensions.flatMap((each) => ["-addext", each])], files);
+  return createPair([...ecKey, "-subj", "/CN=leaf", ...leafOptions(uri, days)], authority);
 }
 
-async function createPair(options: readonly string[], files: Record<string, string> = {}): Promise<KeyPair> {
+/** Issues as cert-manager does by default: an RSA key in PKCS#1, an empty subject, and a chain without its root. */
+export async function createCompanyIssuer() {
+  const rsaKey = ["-newkey", "rsa:2048"];
+  const root = await createPair([...ecKey, "-subj", "/CN=company"]);
+  const intermediate = await createPair([...rsaKey, "-subj", "/CN=team"], root);
+  return {
+    root,
+    async issue(uri: string, days = 2): Promise<KeyPair> {
+      const usage = ["-addext", "keyUsage=critical,digitalSignature,keyEncipherment"];
+      const { cert, key } = await createPair(
+        [...rsaKey, "-subj", "/", ...usage, ...leafOptions(uri, days)],
+        intermediate,
+      );
+      return {
+        cert: cert + intermediate.cert,
+        key: String(createPrivateKey(key).export({ type: "pkcs1", format: "pem" })),
+      };
+    },
+  };
+}
+
+function leafOptions(uri: string, days: number): string[] {
+  const [, , namespace, name, role] = uri.split("/");
+  const extensions = [
+    "basicConstraints=CA:FALSE",
+    `subjectAltName=critical,URI:${uri}${role === "member" ? `,DNS:${name}.${namespace}.svc` : ""}`,
+    `extendedKeyUsage=clientAuth${role === "member" ? ",serverAuth" : ""}`,
+  ];
+  return ["-days", String(days), ...extensions.flatMap((each) => ["-addext", each])];
+}
+
+async function createPair(options: readonly string[], issuer?: KeyPair): Promise<KeyPair> {
   using directory = new TlsDirectory();
-  directory.write(files);
-  const key = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256", "-noenc", "-keyout", "key"];
-  await run(["openssl", "req", "-x509", ...key, "-out", "cert", ...options], { cwd: directory.path });
+  directory.write(issuer ? { "ca.crt": issuer.cert, "ca.key": issuer.key } : {});
+  const signing = issuer ? ["-CA", "ca.crt", "-CAkey", "ca.key"] : [];
+  const output = ["-noenc", "-keyout", "key", "-out", "cert"];
+  await run(["openssl", "req", "-x509", ...output, ...signing, ...options], { cwd: directory.path });
   const read = (name: string) => readFileSync(join(directory.path, name), "utf8");
   return { cert: read("cert"), key: read("key") };
 }

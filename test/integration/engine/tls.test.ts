@@ -4,8 +4,9 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { ConnectionOptions } from "node:tls";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { type ConnectionOptions, createSecureContext } from "node:tls";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
+import { chooseTlsWith, openConnection } from "../../../src/engine/open-connection.ts";
 import { run } from "../../cluster/run.ts";
 import {
   agentOption,
@@ -15,7 +16,15 @@ import {
   startCluster,
   type TestMember,
 } from "./members.ts";
-import { clientUri, createAuthority, issue, memberUri, TlsDirectory, tlsJarPath } from "./tls-files.ts";
+import {
+  clientUri,
+  createAuthority,
+  createCompanyIssuer,
+  issue,
+  memberUri,
+  TlsDirectory,
+  tlsJarPath,
+} from "./tls-files.ts";
 import { ask, auditLines, dial, exchange, get, readTlsMetrics, startTlsClient } from "./tls-probes.ts";
 
 const soon = <T>(probe: () => Promise<T> | T) => expect.poll(probe, { timeout: 30_000, interval: 250 });
@@ -135,13 +144,36 @@ describe.each(enginesToTest())("on %s", (version) => {
     files.write({ "tls.key": "" });
     const tlsGeneration = files.writeSettings({ ...settings, clients: ["operator"] });
     await soon(() => readTlsMetrics(member, operator)).toMatchObject({ tlsGeneration, tlsFilesRejected: 1 });
-    expect(removed.closed).toBe(true);
+    await soon(() => removed.closed).toBe(true);
     expect(await ask(member, get("rest/cluster"), { ...web, session })).toBe("closed");
     expect(await exchange(kept, get("rest/cluster"))).toBe(ok);
     kept.destroy();
     expect(auditLines(member).filter((line) => line.startsWith("event=ended"))).toEqual([
       expect.stringContaining(`reason=UnknownIdentity identity="${clientUri("web")}"`),
     ]);
+  });
+
+  test("the user's certificate serves everyone but the operator, and the user's CA admits only listed names", async () => {
+    const company = await createCompanyIssuer();
+    const { cert, key } = await company.issue(memberUri);
+    files.writePair(memberPair).writeSettings({ ...settings, authorities: [authority, company.root] });
+    files.write({ "user-ca.crt": company.root.cert, "user.crt": cert, "user.key": key });
+    const web = { ca: company.root.cert, ...(await company.issue(clientUri("web"))) };
+    const tlsSecretExpiry = new X509Certificate(cert).validToDate.getTime();
+    await soon(() => readTlsMetrics(member, web)).toMatchObject({ tlsSecretExpiry, tlsSecretProblem: 0 });
+    const stranger = { ca: company.root.cert, ...(await company.issue("jet://shop/billing/member")) };
+    for (const request of ["HZC", get("rest/cluster")]) expect(await ask(member, request, stranger)).toBe("closed");
+    onTestFinished(() => chooseTlsWith(() => undefined));
+    for (const maxVersion of ["TLSv1.2", "TLSv1.3"] as const) {
+      expect(await ask(member, get("rest/cluster"), { ...web, maxVersion })).toBe(ok);
+      const secureContext = createSecureContext({ ...operator, maxVersion });
+      chooseTlsWith(() => ({ secureContext, servername: "orders.shop.svc" }));
+      const socket = openConnection(member.address).on("error", () => undefined);
+      expect(await exchange(socket, get("rest/cluster")).finally(() => socket.destroy())).toBe(ok);
+    }
+    using own = new TlsDirectory().writePair(web).writeAuthorities([company.root]);
+    using java = await startTlsClient("Java", [member], own);
+    await java.call("set", "own", "a", "1");
   });
 
   test("a crashed member is removed without the heartbeat timeout", async () => {

@@ -90,6 +90,7 @@ public record TestCertificate(X509CertificateHolder certificate, KeyPair keys, T
         private String commonName = UUID.randomUUID().toString();
         private Instant expiry = Instant.now().plus(Duration.ofHours(1));
         private KeyPurposeId[] usages = {};
+        private String dnsName;
 
         private Request(TestCertificate issuer, String uri) {
             this.issuer = issuer;
@@ -104,6 +105,11 @@ public record TestCertificate(X509CertificateHolder certificate, KeyPair keys, T
 
         public Request named(String commonName) {
             this.commonName = commonName;
+            return this;
+        }
+
+        public Request serving(String dnsName) {
+            this.dnsName = dnsName;
             return this;
         }
 
@@ -136,7 +142,10 @@ public record TestCertificate(X509CertificateHolder certificate, KeyPair keys, T
                 builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(uri == null));
                 if (uri != null) {
                     GeneralName identity = new GeneralName(GeneralName.uniformResourceIdentifier, uri);
-                    builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(identity));
+                    GeneralName[] names = dnsName == null
+                            ? new GeneralName[] {identity}
+                            : new GeneralName[] {identity, new GeneralName(GeneralName.dNSName, dnsName)};
+                    builder.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
                 }
                 if (usages.length > 0) {
                     builder.addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(usages));

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { listMap, text } from "../../common/reusable-field-schemas.ts";
+import { listMap, objectName, rules, text } from "../../common/reusable-field-schemas.ts";
 
 const maxClients = 32;
 
@@ -21,9 +21,30 @@ export const tls = z
           "Each client gets the Secret `CLUSTER-client-NAME-tls`. Removing a client ends its connections. network.clients must admit it too.",
       })
       .exactOptional(),
+    secretName: objectName()
+      .describe(
+        "Your own certificate for the members, as from cert-manager. Needs caBundle. A change triggers a rolling update.",
+      )
+      .exactOptional(),
+    caBundle: text(16_384)
+      .meta({
+        description:
+          "Your CAs in PEM. Their certificates count if they have the URI of the members or of a named client.",
+        ...rules({
+          rule: "self.contains('-----BEGIN CERTIFICATE-----') && !self.contains('PRIVATE KEY')",
+          message: "must be certificates in PEM, without base64 around them and without a key",
+        }),
+      })
+      .exactOptional(),
   })
+  .meta(
+    rules({
+      rule: "!has(self.secretName) || has(self.caBundle)",
+      message: "secretName needs caBundle, because the operator cannot read the Secret: copy its ca.crt there",
+    }),
+  )
   .describe(
-    "Mutual TLS with certificates that the operator issues. If omitted, a new cluster gets it and an existing one keeps what it has.",
+    "Mutual TLS, with the operator's certificates or your own. If omitted, a new cluster gets it and an existing one keeps what it has.",
   );
 
 export type TlsMode = z.output<typeof tls>["mode"];

@@ -15,7 +15,7 @@ export const kubernetesReasons = {
   CertificatesUnavailable: {
     resolution: "RefusedEdit",
     meaning:
-      "The operator cannot issue or renew the certificates for [TLS](tls.md), or a member cannot use them. No member starts without a valid one.",
+      "The operator cannot issue or renew the certificates for [TLS](tls.md), or a member cannot use them or your own. Yours never prevent a start.",
     advice: "Fix the cause in the message. The chart values `rbac.tls` and `admissionPolicy.create` must be true.",
   },
   ChildRefused: {

@@ -32,6 +32,7 @@ import { needsTlsFiles, podsBehind, targetStage } from "../../core/model/tls/mem
 import { knownAuthorities, nextQuietSince, nextTlsSettings } from "../../core/model/tls/next-tls-settings.ts";
 import type { TlsFacts } from "../../core/model/tls/tls-facts.ts";
 import { readTlsRecord, type TlsRecord } from "../../core/model/tls/tls-record.ts";
+import { areUserAuthoritiesChanging } from "../../core/model/tls/user-authorities.ts";
 import { ledgerReadable, notPaused } from "../../core/plan/checks/preconditions.ts";
 import { type FileRefreshState, refreshMountedFiles } from "../apply/refresh-mounted-files.ts";
 import type { MemberPortState } from "../network/test-member-port.ts";
@@ -193,6 +194,7 @@ function mayWrite(context: ClusterContext, record: TlsRecord | undefined): boole
 }
 
 function isSettled(context: ClusterContext, tls: TlsFacts): boolean {
+  if (tls.record && areUserAuthoritiesChanging(tls.record)) return false;
   const isApplied =
     tls.record?.stage === targetStage(context.cluster.spec, tls.record) && podsBehind(context, tls).length === 0;
   return isApplied && tls.problem === undefined && ![...tls.reports.values()].some(({ rejectsFiles }) => rejectsFiles);

@@ -47,6 +47,7 @@ export function specHash(context: DesiredContext): string {
     addressSource: addressSource(spec),
     ipFamily: spec.network.ipFamily,
     tls: wantsTls(spec) || undefined,
+    tlsSecret: wantsTls(spec) ? spec.tls?.secretName : undefined,
   });
 }
 

@@ -7,6 +7,7 @@ import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.Arrays;
+import java.util.Objects;
 import jettls.Credentials;
 import jettls.OwnCertificate;
 import jettls.Peer;
@@ -15,7 +16,7 @@ import jettls.Trust;
 import jettls.Trust.Side;
 
 /**
- * Follows the member's four files. The settings and the certificate are loaded separately, so that a deleted Secret cannot
+ * Follows the member's files. The settings and the certificate are loaded separately, so that a deleted Secret cannot
  * keep a client admitted, and a damaged ConfigMap cannot prevent a renewal.
  */
 final class MemberFiles {
@@ -28,13 +29,15 @@ final class MemberFiles {
     private volatile Settings settings;
     private volatile Credentials credentials;
     private volatile Instant expiry;
+    private volatile UserCertificate user = UserCertificate.UNUSED;
     private volatile String problem = "";
 
-    /** Throws unless all files are usable. */
+    /** Throws unless all files of the operator are usable. */
     MemberFiles(Path directory) throws IOException, GeneralSecurityException {
         this.directory = directory;
         loadSettings();
         loadCertificate();
+        user = user.reload(directory, settings.trust, own);
         renewCredentials();
     }
 
@@ -47,7 +50,11 @@ final class MemberFiles {
         return credentials;
     }
 
-    /** Returns when the certificate in use or one of its CAs expires. */
+    UserCertificate user() {
+        return user;
+    }
+
+    /** Returns when the operator's certificate or one of its CAs expires. */
     Instant expiry() {
         return expiry;
     }
@@ -70,18 +77,21 @@ final class MemberFiles {
         } catch (IOException | GeneralSecurityException | RuntimeException unusable) {
             found += "The previous certificate stays in use: " + unusable + ". ";
         }
+        user = user.reload(directory, settings.trust, own);
         try {
-            if (!credentials.own.equals(own) || !credentials.trust.equals(settings.trust)) {
+            if (!credentials.own.equals(own)
+                    || !Objects.equals(credentials.user, user.inUse)
+                    || !credentials.trust.equals(settings.trust)) {
                 renewCredentials();
             }
         } catch (GeneralSecurityException unusable) {
-            found += "Handshakes use the previous files: " + unusable + ".";
+            found += "Handshakes use the previous files: " + unusable + ". ";
         }
-        problem = found.trim();
+        problem = (found + user.detail).trim();
     }
 
     private void renewCredentials() throws GeneralSecurityException {
-        credentials = new Credentials(own, settings.trust);
+        credentials = new Credentials(own, user.inUse, settings.trust);
         expiry = ownExpiry;
     }
 

@@ -19,6 +19,9 @@ final class TlsMetrics {
         own.publish("tlsGeneration", Unit.COUNT, settings.generation);
         own.publish("tlsCertificateExpiry", Unit.MS, gates.files.expiry().toEpochMilli());
         own.publish("tlsFilesRejected", Unit.BOOLEAN, gates.files.problem().isEmpty() ? 0 : 1);
+        UserCertificate user = gates.files.user();
+        own.publish("tlsSecretExpiry", Unit.MS, user.expiry.toEpochMilli());
+        own.publish("tlsSecretProblem", Unit.ENUM, user.problem.metric);
         own.publish("tlsAdmissions", Unit.COUNT, gates.audit.admissions());
         for (Reason reason : Reason.values()) {
             own.withDiscriminator("reason", reason.label)

@@ -65,6 +65,10 @@ final class Upkeep implements Runnable {
                         + ", plain clients are " + (settings.admitsPlainClients ? "admitted" : "refused")
                         + ", and the certificate expires at "
                         + gates.files.expiry() + ".";
+        UserCertificate user = gates.files.user();
+        if (user.inUse != null) {
+            state += " The user's certificate expires at " + user.expiry + ".";
+        }
         if (!state.equals(loggedState)) {
             logger.info(state);
         }

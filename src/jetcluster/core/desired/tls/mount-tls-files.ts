@@ -1,4 +1,4 @@
-import type { V1EnvVar } from "@kubernetes/client-node";
+import type { V1EnvVar, V1VolumeProjection } from "@kubernetes/client-node";
 import { annotation, childNames, operatorNamePrefix } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { wantsTls } from "../../../../api/jetcluster/spec/tls.ts";
 import { tlsVariables } from "../../../../hazelcast/agent/tls-variables.ts";
@@ -18,8 +18,19 @@ export function memberTlsPart({ cluster }: DesiredContext): PodPart | undefined 
   const sources = [
     { secret: { name: memberSecret(cluster), items: items("tls.crt", "tls.key") } },
     { configMap: { name: childNames(cluster.metadata.name).tlsConfig, items: items("ca.crt", "tls.properties") } },
+    ...userSources(cluster),
   ];
   return { annotations: { [annotation.tls]: "true" }, volumes: [{ name, projected: { sources } }], mounts };
+}
+
+/** Both are optional, so that a member starts with the operator's certificate if the user's Secret is missing. */
+function userSources({ metadata, spec }: DesiredContext["cluster"]): V1VolumeProjection[] {
+  if (spec.tls?.secretName === undefined) return [];
+  const pair = ["crt", "key"].map((suffix) => ({ key: `tls.${suffix}`, path: `user.${suffix}` }));
+  return [
+    { secret: { name: spec.tls.secretName, items: pair, optional: true } },
+    { configMap: { name: childNames(metadata.name).tlsConfig, items: items("user-ca.crt"), optional: true } },
+  ];
 }
 
 /** What a helper pod needs to connect to members that have TLS. */

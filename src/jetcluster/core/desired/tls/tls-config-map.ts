@@ -3,7 +3,7 @@ import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { TlsStage } from "../../../../api/jetcluster/tls-status.ts";
 import { holders, identity } from "../../model/tls/certificate-holders.ts";
-import { type TlsRecord, tlsRecordKey, writeTlsRecord } from "../../model/tls/tls-record.ts";
+import { type TlsRecord, tlsRecordKey, trustedAuthorities, writeTlsRecord } from "../../model/tls/tls-record.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 
 /**
@@ -12,12 +12,14 @@ import { childMetadata } from "../labels-annotations-and-owner.ts";
  * @param record Undefined after TLS was turned off. The operator may lack the permission to delete a ConfigMap.
  */
 export function tlsConfigMap(cluster: JetCluster, record: TlsRecord | undefined): V1ConfigMap {
+  const inUse = record?.userAuthorities?.filter(({ use }) => use === "InUse") ?? [];
   return {
     apiVersion: "v1",
     kind: "ConfigMap",
     metadata: childMetadata({ cluster }, childNames(cluster.metadata.name).tlsConfig),
     data: {
-      "ca.crt": record?.authorities.join("") ?? "",
+      "ca.crt": record ? trustedAuthorities(record).join("") : "",
+      ...(inUse.length > 0 && { "user-ca.crt": inUse.map(({ certificate }) => certificate).join("") }),
       "tls.properties": record ? memberSettings(cluster, record) : "",
       [tlsRecordKey]: record ? writeTlsRecord(record) : "",
     },

@@ -3,7 +3,7 @@ import { stringify } from "yaml";
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { port, tlsSecretType } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import { type Holder, identity, serverName } from "../../model/tls/certificate-holders.ts";
-import type { TlsRecord } from "../../model/tls/tls-record.ts";
+import { type TlsRecord, trustedAuthorities } from "../../model/tls/tls-record.ts";
 import { desiredClusterName } from "../desired-state-inputs.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 
@@ -26,7 +26,7 @@ export function tlsSecret(cluster: JetCluster, record: TlsRecord, holder: Holder
     stringData: {
       "tls.crt": pair.certificate,
       "tls.key": pair.key,
-      "ca.crt": record.authorities.join(""),
+      "ca.crt": trustedAuthorities(record).join(""),
       ...(holder.kind === "client" && clientConfigurations(cluster)),
     },
   };

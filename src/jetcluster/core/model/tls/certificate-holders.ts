@@ -5,7 +5,7 @@ import { childNames, clientSecretName } from "../../../../api/jetcluster/labels-
 import { contentHash } from "../../../../lib/hash.ts";
 import type { Millis } from "../../../../lib/millis.ts";
 import type { Observation } from "../observation.ts";
-import type { IssuedSecret, TlsRecord } from "./tls-record.ts";
+import { type IssuedSecret, type TlsRecord, trustedAuthorities } from "./tls-record.ts";
 
 const dayMillis = 86_400_000;
 export const validityMillis = 365 * dayMillis;
@@ -51,8 +51,8 @@ export function issuedNow({ cluster, now }: Context, record: TlsRecord): IssuedS
   return { issuedAt: now, expiresAt: now + validityMillis, inputs: secretInputs(cluster, record) };
 }
 
-function secretInputs({ spec }: JetCluster, { authorities }: TlsRecord): string {
-  return contentHash({ authorities, clusterName: spec.clusterName });
+function secretInputs({ spec }: JetCluster, record: TlsRecord): string {
+  return contentHash({ authorities: trustedAuthorities(record), clusterName: spec.clusterName });
 }
 
 /** A certificate from the future was issued while the clock was wrong, and no peer accepts it. */

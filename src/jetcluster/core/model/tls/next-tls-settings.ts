@@ -16,6 +16,7 @@ import { hasMembers, hasPlainMembers, plainClients, podsBehind, targetStage } fr
 import { isDefaultDecided, type NetworkOutcome, nextNetworkOutcome } from "./plain-clients-by-default.ts";
 import type { TlsFacts } from "./tls-facts.ts";
 import { type TlsRecord, tlsRecordVersion } from "./tls-record.ts";
+import { nextUserAuthorities } from "./user-authorities.ts";
 
 /** A client without TLS may only be between two connections, so the members must be without one for this long. */
 export const quietMillis = 60_000;
@@ -48,6 +49,7 @@ export function nextTlsSettings(context: ClusterContext, tls: TlsFacts, inputs: 
     clients: (cluster.spec.tls?.clients ?? []).map(({ name }) => name).sort(),
     shutsClientsOut: stage === "Required" && !isPolicyEnforced && mustKeepClientsOut(context),
     authorities: nextAuthorities(context, tls, inputs.authority),
+    userAuthorities: nextUserAuthorities(context, tls),
   };
   if (record && sameJson({ ...record, ...settings }, record)) return { ...record, ...notes };
   // A time differs from the generations that members may still report after the record was lost.

@@ -17,6 +17,13 @@ const issuedSecret = z.object({
   inputs: z.string(),
 });
 
+const userAuthority = z.object({
+  /** In PEM. */
+  certificate: z.string(),
+  /** Members trust the CA in every state, but present its certificates only while it is InUse. */
+  use: z.enum(["Added", "InUse", "Leaving"]),
+});
+
 const recordSchema = z.object({
   v: z.literal(tlsRecordVersion),
   /** The UID of the JetCluster for which the CA's key was first derived. A successor that adopts the record keeps the CA. */
@@ -29,6 +36,8 @@ const recordSchema = z.object({
   shutsClientsOut: z.boolean(),
   /** The certificates of the trusted CAs in PEM. The first one issues, and the others belong to root keys that are lost. */
   authorities: z.array(z.string()),
+  /** From `spec.tls.caBundle`. A change is a new generation too. */
+  userAuthorities: z.array(userAuthority).optional(),
   /** The last result of the network test. A stopped cluster cannot repeat it. */
   isPolicyEnforced: z.boolean(),
   /** Absent once the spec has said `Disabled`, so that the removal of `spec.tls` does not turn TLS on again. */
@@ -44,7 +53,13 @@ const recordSchema = z.object({
 });
 
 export type TlsRecord = z.output<typeof recordSchema>;
+export type UserAuthority = z.output<typeof userAuthority>;
 export type IssuedSecret = z.output<typeof issuedSecret>;
+
+/** Returns what members and clients get as ca.crt. */
+export function trustedAuthorities({ authorities, userAuthorities = [] }: TlsRecord): string[] {
+  return [...authorities, ...userAuthorities.map(({ certificate }) => certificate)];
+}
 
 /** The schema fixes the order of the fields, so that a record that has been read is written the same way again. */
 export const writeTlsRecord = (record: TlsRecord) => JSON.stringify(recordSchema.parse(record));

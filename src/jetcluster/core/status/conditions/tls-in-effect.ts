@@ -13,6 +13,7 @@ import type { TlsFacts } from "../../model/tls/tls-facts.ts";
 import type { TlsRecord } from "../../model/tls/tls-record.ts";
 import { type Assessment, unknownIfStopped } from "../condition-inputs.ts";
 import { type ConditionResult, reporting } from "../condition-result.ts";
+import { unusableUserCertificate, userCertificateChange, userCertificateNotes } from "./user-certificate.ts";
 
 const type = "TlsInEffect";
 
@@ -29,11 +30,17 @@ export function tlsInEffect(assessment: Assessment): ConditionResult {
     };
   return (
     unknownIfStopped(assessment, type) ??
+    rejectedUserFiles(context, tls) ??
     rejectedFiles(context, tls) ??
     failedStart(context, tls) ??
     unfinishedChange(context, tls, tls.record) ??
     inEffect(context, tls, tls.record)
   );
+}
+
+function rejectedUserFiles({ cluster }: ClusterContext, tls: TlsFacts): ConditionResult | undefined {
+  const obstacle = unusableUserCertificate(cluster, tls);
+  return obstacle && { type, status: "False", reason: "CertificatesUnavailable", ...reporting(obstacle) };
 }
 
 function rejectedFiles({ cluster, now }: ClusterContext, { reports }: TlsFacts): ConditionResult | undefined {
@@ -69,7 +76,8 @@ function unfinishedChange(context: ClusterContext, tls: TlsFacts, record: TlsRec
   const outdated = stage === target ? behind.filter((name) => tls.reports.has(name)) : behind;
   if (outdated.length > 0)
     return changing(`Waiting for ${outdated.join(", ")} to apply the latest settings, which takes a minute or two.`);
-  if (stage === target) return undefined;
+  const userChange = userCertificateChange(context.cluster, tls);
+  if (stage === target) return userChange === undefined ? undefined : changing(userChange);
   if (stage !== "RequiredOfMembers" || target !== "Required")
     return changing(`TLS is in the stage ${stage}. The next one begins when the cluster is healthy and idle.`);
   const clients = plainAddresses(tls);
@@ -103,6 +111,7 @@ function inEffect({ cluster, pods }: ClusterContext, { reports }: TlsFacts, reco
       : []),
     ...(record.shutsClientsOut ? ["Clients are refused until the cluster has been stopped or restored."] : []),
     ...(record.authorities.length > 1 ? [earlierCa] : []),
+    ...userCertificateNotes(reports),
   ];
   const [reason, message] =
     record.stage === "Required"
