@@ -150,6 +150,10 @@ function downloadStage(parts: readonly SelectedPart[]): Stage {
         const { relocate } = await import("../test/integration/launcher/relocate.ts");
         await relocate(tmpdir(), "Library");
       }
+      if (parts.some(({ files }) => files.includes("test/integration/engine/tls-other-clients.test.ts"))) {
+        const { installPythonClient } = await import("../test/integration/engine/python-client.ts");
+        await installPythonClient();
+      }
       if (parts.some(({ files }) => files.some(needsBrowser))) {
         const { installChromium } = await import("../test/browser/chromium.ts");
         await installChromium(console.log);

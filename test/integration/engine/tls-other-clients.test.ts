@@ -1,4 +1,4 @@
-/** Runs the manual's lines for Python and Go with a client Secret that the operator's code has built. */
+/** Runs the manual's lines for Python and Go with certificates that the operator's code has issued. */
 
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,15 +7,13 @@ import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { openAuthority } from "../../../src/jetcluster/controller/tls/certificate-authority.ts";
 import { run } from "../../cluster/run.ts";
 import { enginesToTest, fastStartOptions, startCluster, type TestMember } from "./members.ts";
+import { installPythonClient } from "./python-client.ts";
 import { clientUri, memberUri, TlsDirectory } from "./tls-files.ts";
 import { auditLines } from "./tls-probes.ts";
 
 const manual = readFileSync(join(import.meta.dirname, "../../../docs/guide/tls.md"), "utf8");
 const work = mkdtempSync(join(tmpdir(), "jet-tls-clients-"));
 
-beforeAll(async () => {
-  await run(["python3", "-m", "pip", "install", "--quiet", `--target=${work}`, "hazelcast-python-client==5.7.0"]);
-});
 afterAll(() => rmSync(work, { recursive: true, force: true }));
 
 async function issuedFiles(scope: string, subject: { uri: string; serverName?: string }) {
@@ -53,7 +51,9 @@ for key in range(50):
     entries.set(key, "0123456789" * 10_000)
 print(sum(len(entries.get(key)) for key in range(50)))
 client.shutdown()`;
-    expect((await run(["python3", "-c", program], { env: { PYTHONPATH: work } })).trim()).toBe("5000000");
+    expect((await run(["python3", "-c", program], { env: { PYTHONPATH: await installPythonClient() } })).trim()).toBe(
+      "5000000",
+    );
     const admitted = expect.stringContaining(`event=admitted role=client identity="${clientUri("web")}"`);
     for (const member of members) expect(auditLines(member)).toContainEqual(admitted);
   });

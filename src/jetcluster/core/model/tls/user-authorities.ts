@@ -10,7 +10,10 @@ import type { TlsRecord, UserAuthority } from "./tls-record.ts";
 
 type CaBundle = { readonly certificates: readonly string[] } | { readonly problem: string };
 
-/** The certificates are written anew, so that other line breaks are no change of the CAs. */
+/**
+ * The certificates are written anew, so that other line breaks are no change of the CAs.
+ * @foreign user
+ */
 export function readCaBundle({ tls }: JetClusterSpec): CaBundle {
   const certificates = new Set<string>();
   const blocks = tls?.caBundle?.split(/(?=-----BEGIN )/).filter((block) => block.startsWith("-----BEGIN ")) ?? [];
