@@ -1507,9 +1507,12 @@ spec:
                         - IPv6
                 tls:
                   type: object
-                  description: Mutual TLS with certificates that the operator issues. If omitted, a new cluster gets it and an existing one keeps what it has.
+                  description: Mutual TLS, with the operator's certificates or your own. If omitted, a new cluster gets it and an existing one keeps what it has.
                   required:
                     - mode
+                  x-kubernetes-validations:
+                    - rule: "!has(self.secretName) || has(self.caBundle)"
+                      message: "secretName needs caBundle, because the operator cannot read the Secret: copy its ca.crt there"
                   properties:
                     mode:
                       type: string
@@ -1536,6 +1539,20 @@ spec:
                             pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
                             minLength: 1
                             maxLength: 40
+                    secretName:
+                      type: string
+                      description: Your own certificate for the members, as from cert-manager. Needs caBundle. A change triggers a rolling update.
+                      pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                      minLength: 1
+                      maxLength: 253
+                    caBundle:
+                      type: string
+                      description: Your CAs in PEM. Their certificates count if they have the URI of the members or of a named client.
+                      minLength: 1
+                      maxLength: 16384
+                      x-kubernetes-validations:
+                        - rule: self.contains('-----BEGIN CERTIFICATE-----') && !self.contains('PRIVATE KEY')
+                          message: must be certificates in PEM, without base64 around them and without a key
                 deletion:
                   type: object
                   description: What happens when the JetCluster is deleted.

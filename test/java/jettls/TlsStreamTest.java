@@ -70,6 +70,22 @@ class TlsStreamTest {
         assertTrue(failures > 80, failures + " failures");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"TLSv1.3", "TLSv1.2"})
+    void membersPresentTheUsersCertificateOnBothSides(String protocol) throws Exception {
+        TestCertificate company = TestCertificate.authority();
+        TestCertificate user = company.request(MEMBER).key("RSA", 2048).sign();
+        OwnCertificate issued = MEMBER_CERTIFICATE.trusting(AUTHORITY).own;
+        Credentials both = new Credentials(issued, user.trusting(company).own, company.trust());
+        ((SSLParameters) Fields.field(both, "parameters")).setProtocols(new String[] {protocol});
+        Wire wire = new Wire(0);
+        wire.dialing.filter = new TlsStream(both, Side.ACCEPTING, wire.dialing);
+        wire.accepting.filter = new TlsStream(both, Side.DIALING, wire.accepting);
+        wire.run();
+        assertEquals(MEMBER, stream(wire.accepting).peer().identity);
+        assertEquals(MEMBER, stream(wire.dialing).peer().identity);
+    }
+
     @Test
     void keyUpdatesInBothDirectionsDisturbNoData() throws Exception {
         for (int seed = 0; seed < 10; seed++) {
