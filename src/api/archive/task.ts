@@ -277,6 +277,26 @@ const restoreOne = contents.extend({
   beginPort: field.port.optional(),
 });
 
+/** Brings a job's state or its maps from a copy into a running cluster, for `spec.startFrom.copy` of a JetJob. */
+const importCopy = z.strictObject({
+  kind: z.literal("import"),
+  place,
+  /** Defaults to the copy that a recovery prefers. */
+  name: field.copyName.optional(),
+  /** Set once an earlier task has chosen the copy. Any other content is refused. */
+  digest: field.digest.optional(),
+  encryption: field.encryption.omit({ key: true }).optional(),
+  ...connection,
+  clusterId: text,
+  job: text,
+  /** The exported snapshot that gets the job's state. */
+  snapshot: text,
+  maps: list(z.strictObject({ name: text, allowSideEffects: flag })).default([]),
+  /** `State` only checks the maps. */
+  writes: z.enum(["State", "Maps"], "must be State or Maps"),
+  reportKey: text,
+});
+
 /** Copies a job's last snapshot to an exported snapshot. See `SnapshotCopyRequest` in src/archive/snapshot. */
 const copySnapshot = z.strictObject({
   kind: z.literal("copy-snapshot"),
@@ -298,7 +318,7 @@ const fetchJar = z.strictObject({
 
 const archiveTask = z
   .discriminatedUnion("kind", [
-    ...([save, backup, migrate, check, restore, deletion, copySnapshot] as const),
+    ...([save, backup, migrate, check, restore, deletion, copySnapshot, importCopy] as const),
     ...([upload, catchUp, download, search, searchNewer, inventory, contents, restoreOne, fetchJar] as const),
   ])
   .refine((task) => !("members" in task) || task.members.length > 0 || ("membersOf" in task && task.membersOf), {

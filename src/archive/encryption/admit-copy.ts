@@ -36,18 +36,19 @@ export async function keyForNewCopy(task: Task<"save" | "backup">): Promise<Name
 /**
  * Returns the whole manifest of a copy that is about to be restored. Anyone who can write to the volume or the bucket can make a
  * copy without encryption, so a cluster with encryption accepts one only if it knows the digest, or if the user allows it.
+ * @param field the object with `keySecretRef` and `allowUnencrypted`, which errors name
  * @throws ArchiveRefusedError, which says nothing about the copy's health, or ArchiveError if it was changed
  */
-export async function admitCopy({ manifest, digest }: ReadManifest, encryption: Decryption | undefined) {
+export async function admitCopy({ manifest, digest }: ReadManifest, encryption: Decryption | undefined, field = encryptionField) {
   if (manifest.sealed && encryption) return await decryptManifest(manifest, encryption);
   if (manifest.sealed)
     throw new ArchiveRefusedError(
       "EncryptionKey",
-      `${nameOf(manifest)} is encrypted with the key ${manifest.encryptedWith}, but ${encryptionField} is not set`,
+      `${nameOf(manifest)} is encrypted with the key ${manifest.encryptedWith}, but ${field} ${field === encryptionField ? "is not set" : "names no key"}`,
       "set its keySecretRef to a Secret that has this key",
     );
   if (!encryption || encryption.allowUnencrypted || encryption.recorded?.includes(digest)) return manifest;
-  throw notEncrypted(manifest, "it may be forged", "choose an encrypted copy");
+  throw notEncrypted(manifest, "it may be forged", "choose an encrypted copy", field);
 }
 
 /**
@@ -79,10 +80,10 @@ export function requireEncryptedUpload(manifest: Manifest): void {
   if (!manifest.sealed) throw notEncrypted(manifest, "it is not uploaded", "make a backup while the cluster runs");
 }
 
-function notEncrypted(manifest: Manifest, consequence: string, remedy: string): ArchiveRefusedError {
+function notEncrypted(manifest: Manifest, consequence: string, remedy: string, field = encryptionField): ArchiveRefusedError {
   return new ArchiveRefusedError(
     "NotEncrypted",
     `${nameOf(manifest)} is not encrypted, so ${consequence}`,
-    `${remedy}, or, if you know that this one is from before the encryption, set ${encryptionField}.allowUnencrypted to true`,
+    `${remedy}, or, if you know that this one is from before the encryption, set ${field}.allowUnencrypted to true`,
   );
 }

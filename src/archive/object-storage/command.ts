@@ -10,6 +10,7 @@ import { jsonText } from "../command/format-json-output.ts";
 import { summarizeGeneration } from "../command/generation-summary.ts";
 import { UsageError } from "../command-line/parse-command-line.ts";
 import { admitCopy } from "../encryption/admit-copy.ts";
+import { runImportTask } from "../import/import-task.ts";
 import { fetchJar, isOutage } from "../jar/fetch-jar.ts";
 import {
   type ProgramOptions,
@@ -42,10 +43,11 @@ function exitCodeFor(error: unknown, { signal }: ProgramOptions): number {
 
 /** @returns the exit code: 0 on success, 1 on failure, 2 for an invalid setting, 143 if the signal interrupted it */
 export async function runStorageTask(
-  task: StorageTask | Task<"contents" | "restore-one">,
+  task: StorageTask | Task<"contents" | "restore-one" | "import">,
   options: ProgramOptions,
 ): Promise<number> {
   if (task.kind === "contents" || task.kind === "restore-one") return runPartialTask(task, options);
+  if (task.kind === "import") return runImportTask(task, options);
   try {
     await reportSuccess(await runTask(task, options.signal), options);
     return 0;

@@ -26,13 +26,14 @@ const jarFields: OptionNames = {
 export function optionNames({ specField }: Access): OptionNames {
   if (specField === undefined) return flagNames;
   if (specField === "spec.jar") return jarFields;
+  const isJetJob = specField.startsWith("spec.startFrom");
   return {
     endpoint: `${specField}.endpoint`,
     region: `${specField}.region`,
     pathStyle: `${specField}.pathStyle`,
     caFile: `${specField}.authorityConfigMapRef`,
     credentials: `${specField}.credentialsSecretRef`,
-    envProxy: `${specField}.env`,
+    envProxy: isJetJob ? jarFields.envProxy : `${specField}.env`,
     name: "spec.restoreFrom.name",
   };
 }

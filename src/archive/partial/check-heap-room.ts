@@ -1,4 +1,4 @@
-/** Checks that the running members have room for one more map, because a member that runs out of heap loses other data too. */
+/** Checks that the running members have room for more maps, because a member that runs out of heap loses other data too. */
 
 import type { HeapClient } from "../../engine/metrics/heap-client.ts";
 import { NoAnswerError } from "../../engine/protocol/errors.ts";
@@ -17,11 +17,12 @@ import type { RestorablePart } from "./restorable-part.ts";
  */
 export async function requireHeapRoom(
   cluster: OpenCluster,
-  part: RestorablePart,
+  parts: readonly RestorablePart[],
   heaps: HeapClient,
 ): Promise<string[]> {
   const { access, signal } = cluster;
-  const needed = await bytesOnFullestMember(cluster, part);
+  let needed = 0;
+  for (const part of parts) needed += await bytesOnFullestMember(cluster, part);
   const warnings = new Set<string>();
   for (const address of access.members) {
     const member = { address, clusterName: access.clusterName };
@@ -30,12 +31,12 @@ export async function requireHeapRoom(
       throw new NoAnswerError(`the heap of member ${address.host} cannot be measured: ${answer.reason}`);
     let sample = answer.known ? answer.value : undefined;
     for (const kind of ["young", "full"] as const) {
-      if (!sample || needed <= roomFor(part, sample)) break;
+      if (!sample || needed <= roomFor(parts, sample)) break;
       const collected = await heaps.sampleWithoutGarbage(member, signal, kind);
       sample = (collected.known && collected.value) || sample;
     }
     if (!sample) warnings.add("The free heap was not checked, because a member publishes no metrics.");
-    else if (needed > roomFor(part, sample)) throw shortage(address.host, needed, roomFor(part, sample));
+    else if (needed > roomFor(parts, sample)) throw shortage(address.host, needed, roomFor(parts, sample));
   }
   return [...warnings];
 }
@@ -49,9 +50,9 @@ function shortage(host: string, needed: number, room: number): Error {
   );
 }
 
-/** The target's present entries count as free, because they are replaced. */
-function roomFor({ targetMap }: RestorablePart, { maxBytes, usedBytes, maps }: HeapSample): number {
-  const replaced = maps.filter(({ name }) => name === targetMap).reduce((sum, { bytes }) => sum + bytes, 0);
+/** The targets' present entries count as free, because they are replaced. */
+function roomFor(parts: readonly RestorablePart[], { maxBytes, usedBytes, maps }: HeapSample): number {
+  const replaced = maps.filter(({ name }) => parts.some(({ targetMap }) => name === targetMap)).reduce((sum, { bytes }) => sum + bytes, 0);
   return roomForUpload({ heapBytes: maxBytes, usedBytes: usedBytes - replaced });
 }
 

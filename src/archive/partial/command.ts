@@ -12,7 +12,7 @@ import { resolveMembers, withoutDroppedMember } from "../job/resolve-member-addr
 import { awaitRecord } from "./await-record.ts";
 import { listContents } from "./list-contents.ts";
 import { openLocalCopy } from "./local-copy.ts";
-import { restorePart } from "./restore-part.ts";
+import { type RestoreContext, restorePart } from "./restore-part.ts";
 
 type PartialTask = Task<"contents" | "restore-one">;
 
@@ -37,12 +37,17 @@ export async function runPartialTask(task: PartialTask, options: PartialOptions)
 }
 
 async function runTask(task: PartialTask, options: PartialOptions, beforeFirstWrite: () => void): Promise<TaskResult> {
-  const { output, signal, addresses } = options;
+  const { signal } = options;
   await using cleanup = new AsyncDisposableStack();
   // This precedes every outcome, so that the plugin cannot delete a finished Job while its record is being written.
   if (task.kind === "restore-one") await awaitRecord(task, cleanup, signal, options.recordWaitMillis);
   const copy = await openLocalCopy(task, cleanup, signal);
   if (task.kind === "contents") return { outcome: "Contents", ...(await listContents(copy)) };
+  const context = { ...restoreContext(task, options), beforeFirstWrite };
+  return { outcome: "PartRestored", ...(await restorePart(task, copy, context)) };
+}
+
+export function restoreContext(task: Task<"restore-one" | "import">, { output, signal, addresses }: ProgramOptions): RestoreContext {
   const policy = addresses ? { addresses } : {};
   const findMembers = async (stop: AbortSignal) => {
     const pods = task.membersOf
@@ -56,6 +61,5 @@ async function runTask(task: PartialTask, options: PartialOptions, beforeFirstWr
   };
   const connect = (stop: AbortSignal) => connectWithRetries(() => findMembers(stop), stop);
   const onProgress = progressLog(output.printError);
-  const context = { connect, heaps: createHeapClient(addresses), signal, onProgress, beforeFirstWrite };
-  return { outcome: "PartRestored", ...(await restorePart(task, copy, context)) };
+  return { connect, heaps: createHeapClient(addresses), signal, onProgress };
 }

@@ -7,6 +7,7 @@ import { copyFile, mkdtemp, rm, statfs } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Task } from "../../api/archive/task.ts";
+import type { Decryption } from "../../api/archive/task-fields.ts";
 import { formatShortSize } from "../../lib/format-numbers.ts";
 import { inParallel } from "../async/parallel.ts";
 import { admitCopy } from "../encryption/admit-copy.ts";
@@ -22,7 +23,11 @@ import { findGeneration, generationDirectory, parseGenerationManifest } from "..
 import { findParentDirectory, type VerifiedGeneration } from "../volume/verified-generations.ts";
 import { findFileProblem } from "../volume/verify-generation-files.ts";
 
-type SourceCopy = Omit<Task<"contents">, "kind">;
+interface SourceCopy extends Omit<Task<"contents">, "kind" | "encryption"> {
+  readonly encryption?: Decryption | undefined;
+  /** The object that has the settings for encryption, if it is not the JetCluster's. */
+  readonly encryptionField?: string;
+}
 
 export type Collection = Pick<ArchivedMap, "name" | "entries" | "bytes" | "files">;
 
@@ -46,13 +51,14 @@ export async function openLocalCopy(
   signal: AbortSignal,
 ): Promise<LocalCopy> {
   const { manifest: stored, location, copy } = await openOrigin(source, cleanup, signal);
-  const manifest = await admitCopy({ manifest: stored, digest: source.digest }, source.encryption);
+  const manifest = await admitCopy({ manifest: stored, digest: source.digest }, source.encryption, source.encryptionField);
   const directory = await mkdtemp(join(tmpdir(), "restore-"));
   cleanup.defer(() => rm(directory, { recursive: true, force: true }));
   const digests = new FileDigests();
+  const fetched = new Set<string>();
   const fetch = async (collections: readonly Collection[]) => {
     const files = collections.flatMap(({ name: map, files }) =>
-      files.map((file) => ({ ...file, map, nonce: source.nonce })),
+      files.filter(({ path }) => !fetched.has(path)).map((file) => ({ ...file, map, nonce: source.nonce })),
     );
     await requireDiskSpace(directory, files);
     const tasks = files.map((file) => async (stop: AbortSignal) => {
@@ -60,6 +66,7 @@ export async function openLocalCopy(
       await copy(file, path, stop);
       const damage = await findFileProblem(path, file, { digests, signal: stop, wasVerified: true });
       if (damage) throw new ArchiveError(`${location}${file.path}`, damage.problem);
+      fetched.add(file.path);
     });
     await inParallel(tasks, streamCounts.restore, signal);
   };

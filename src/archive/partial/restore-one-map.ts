@@ -14,21 +14,18 @@ import type { LoadOptions } from "../restore/load-options.ts";
 import { findByName, listMaps } from "./list-contents.ts";
 import type { RestorablePart } from "./restorable-part.ts";
 
-type SavedMap = ReturnType<typeof listMaps>[number];
+export type SavedMap = ReturnType<typeof listMaps>[number];
 
 export function mapPart(manifest: Manifest, task: Task<"restore-one">): RestorablePart {
   const { name, target } = task;
   const saved = findByName(manifest, "map", listMaps(manifest), name);
   if (saved.entries === 0) throw new Error(`the map "${name}" is empty in this backup; choose an earlier one`);
   return {
-    collections: [saved.permanent, ...(saved.expiring ? [saved.expiring] : [])],
+    collections: collectionsOf(saved),
     targetMap: target,
     check: (maps) => checkTarget(maps, task),
     async write(maps, options) {
-      const rejection = await tryToRestore({ kind: "map", name: target }, () =>
-        writeEntries(maps, saved, task, options),
-      );
-      if (rejection) requireAllRestored([rejection]);
+      await writeMap(maps, saved, task, options);
       const size = await maps.size(target);
       if (size === saved.entries) return [];
       return [
@@ -36,6 +33,18 @@ export function mapPart(manifest: Manifest, task: Task<"restore-one">): Restorab
       ];
     },
   };
+}
+
+export function collectionsOf({ permanent, expiring }: SavedMap): RestorablePart["collections"] {
+  return [permanent, ...(expiring ? [expiring] : [])];
+}
+
+type Target = Pick<Task<"restore-one">, "target" | "replace">;
+
+/** @throws ArchiveRefusedError if the members reject the values */
+export async function writeMap(maps: ClusterMaps, saved: SavedMap, to: Target, options: LoadOptions): Promise<void> {
+  const rejection = await tryToRestore({ kind: "map", name: to.target }, () => writeEntries(maps, saved, to, options));
+  if (rejection) requireAllRestored([rejection]);
 }
 
 /** Members that do not reveal their configuration may have any of these. */
@@ -51,33 +60,36 @@ async function readFeatures(maps: ClusterMaps, name: string) {
   };
 }
 
+/** Returns a clause such as "has a MapStore, which…", if more than the map would notice the writes. */
+export async function describeSideEffects(maps: ClusterMaps, name: string): Promise<string | undefined> {
+  const { isKnown, hasStore, hasJournal } = await readFeatures(maps, name);
+  const effects = [
+    hasStore && "a MapStore, which will write the restored entries to its database",
+    hasJournal &&
+      "an event journal, whose readers will get an event for each removed or restored entry, and can lose events if it overflows",
+  ].filter(Boolean);
+  return effects.length > 0 ? `${isKnown ? "has" : "may have"} ${effects.join(", and ")}` : undefined;
+}
+
 async function checkTarget(
   maps: ClusterMaps,
   { target, replace, allowSideEffects }: Task<"restore-one">,
 ): Promise<string[]> {
-  const { isKnown, hasStore, hasJournal } = await readFeatures(maps, target);
-  const effects = [
-    ...(hasStore ? ["a MapStore, which will write the restored entries to its database"] : []),
-    ...(hasJournal
-      ? [
-          "an event journal, whose readers will get an event for each removed or restored entry, and can lose events if it overflows",
-        ]
-      : []),
-  ];
   const refusal = (observed: string, remedy: string) =>
     new Error(`the map "${target}" ${observed}; add ${remedy}, or restore into another map with --as`);
   // This comes first, because asking for the size makes a MapLoader load the map.
-  if (effects.length > 0 && !allowSideEffects)
-    throw refusal(`${isKnown ? "has" : "may have"} ${effects.join(", and ")}`, "--allow-side-effects to accept that");
+  const effects = allowSideEffects ? undefined : await describeSideEffects(maps, target);
+  if (effects !== undefined) throw refusal(effects, "--allow-side-effects to accept that");
   const size = replace ? 0 : await maps.size(target);
   if (size > 0) throw refusal(`has ${size} entries`, "--replace to discard them");
+  const { hasStore } = await readFeatures(maps, target);
   return hasStore ? ["Entries that exist only in the MapStore's database remain there."] : [];
 }
 
 async function writeEntries(
   maps: ClusterMaps,
   saved: SavedMap,
-  { target, replace }: Task<"restore-one">,
+  { target, replace }: Target,
   options: LoadOptions,
 ) {
   await maps.createProxy(target);

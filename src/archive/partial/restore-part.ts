@@ -2,7 +2,7 @@
 
 import type { PartialRestoreResult } from "../../api/archive/result.ts";
 import type { Task } from "../../api/archive/task.ts";
-import type { ClusterView } from "../../engine/maps/client.ts";
+import type { ClusterMaps, ClusterView } from "../../engine/maps/client.ts";
 import { withPlatformDates } from "../../engine/maps/convert-4x-dates-to-5x.ts";
 import type { HeapClient } from "../../engine/metrics/heap-client.ts";
 import { isPlatform } from "../../engine/server-version.ts";
@@ -16,52 +16,68 @@ import type { RestorablePart } from "./restorable-part.ts";
 import { jobPart } from "./restore-one-job.ts";
 import { mapPart } from "./restore-one-map.ts";
 
-interface RestoreContext {
+export interface RestoreContext {
   connect(signal: AbortSignal): Promise<OpenCluster>;
   readonly heaps: HeapClient;
   readonly signal: AbortSignal;
   readonly onProgress: OnProgress;
-  beforeFirstWrite(): void;
+  beforeFirstWrite?(): void;
 }
+
+type TargetCluster = Pick<Task<"restore-one">, "clusterId">;
 
 export async function restorePart(
   task: Task<"restore-one">,
   copy: LocalCopy,
   context: RestoreContext,
 ): Promise<PartialRestoreResult> {
-  const { manifest } = copy;
-  const { signal } = context;
   const part = task.part === "job" ? await jobPart(copy, task) : await checkAndFetchMap(task, copy, context);
-  using cluster = await context.connect(signal);
-  const { maps } = cluster;
-  const before = await requireTargetCluster(cluster, task, manifest);
-  const warnings = [...(await requireHeapRoom(cluster, part, context.heaps)), ...(await part.check(maps))];
+  using cluster = await context.connect(context.signal);
+  const view = await requireTargetCluster(cluster, task, copy.manifest);
+  const warnings = [...(await requireHeapRoom(cluster, [part], context.heaps)), ...(await part.check(cluster.maps))];
+  warnings.push(...(await writeParts({ maps: cluster.maps, view }, [part], copy, context)));
+  return { entries: countEntries([part]), warnings };
+}
+
+function countEntries(parts: readonly RestorablePart[]): number {
+  return parts.flatMap(({ collections }) => collections).reduce((sum, each) => sum + each.entries, 0);
+}
+
+/**
+ * Writes parts that have been fetched and checked.
+ * @returns warnings for the user
+ * @throws if `view` is outdated afterwards, and any error of a part
+ */
+export async function writeParts(
+  { maps, view }: { readonly maps: ClusterMaps; readonly view: ClusterView },
+  parts: readonly RestorablePart[],
+  copy: LocalCopy,
+  context: RestoreContext,
+): Promise<string[]> {
+  const { manifest } = copy;
   for (const schema of manifest.schemas) await maps.addSchema(schema);
-  context.beforeFirstWrite();
-  const entries = part.collections.reduce((sum, each) => sum + each.entries, 0);
-  const meter = new ProgressMeter("restoring", entries, context.onProgress);
-  const renew =
-    isPlatform(before.engineVersion) && !isPlatform(manifest.engine.version) ? withPlatformDates : undefined;
+  context.beforeFirstWrite?.();
   const options = {
     generation: copy,
     streams: streamCounts.restore,
-    target: { members: before.members.length },
-    signal,
-    meter,
-    renew,
+    target: { members: view.members.length },
+    signal: context.signal,
+    meter: new ProgressMeter("restoring", countEntries(parts), context.onProgress),
+    renew: isPlatform(view.engineVersion) && !isPlatform(manifest.engine.version) ? withPlatformDates : undefined,
   };
+  const warnings: string[] = [];
   try {
-    warnings.push(...(await part.write(maps, options)));
+    for (const part of parts) warnings.push(...(await part.write(maps, options)));
     // Other writers can explain a wrong count, so only an unchanged cluster shows that no entry was lost.
-    if (String((await maps.readView()).members) !== String(before.members))
+    if (String((await maps.readView()).members) !== String(view.members))
       throw new Error("the members changed during the restore");
   } catch (error) {
     // Writes that are still queued would undo the cleanup.
     maps.close();
-    await cleanUp(task, part, context).catch(() => {});
+    for (const part of parts) await cleanUp(view, part, context).catch(() => {});
     throw error;
   }
-  return { entries, warnings };
+  return warnings;
 }
 
 /** The target is checked before the download too, so that a missing flag is reported at once. */
@@ -80,9 +96,9 @@ async function checkAndFetchMap(
   return part;
 }
 
-async function requireTargetCluster(
+export async function requireTargetCluster(
   { maps }: OpenCluster,
-  { clusterId }: Task<"restore-one">,
+  { clusterId }: TargetCluster,
   { engine }: Manifest,
 ): Promise<ClusterView> {
   const view = await maps.readView();
@@ -97,7 +113,7 @@ async function requireTargetCluster(
 const cleanupMillis = 3_000;
 
 async function cleanUp(
-  { clusterId }: Task<"restore-one">,
+  { clusterId }: TargetCluster,
   part: RestorablePart,
   { connect }: RestoreContext,
 ): Promise<void> {

@@ -15,6 +15,7 @@ import type { EngineRest } from "../../engine/rest/client.ts";
 import type { OpenCluster } from "../cluster/connection.ts";
 import { deleteExportedSnapshot, registerExportedSnapshot } from "../cluster/exported-snapshots.ts";
 import { exportedSnapshotMap } from "../cluster/select-archive-contents.ts";
+import { writeReport } from "../cluster/write-report.ts";
 import { lastSnapshotMap } from "../save/read-jobs-and-verify-copies.ts";
 import { requireFreeHeap } from "./check-free-heap.ts";
 import { copySnapshotMap, verifySnapshotCopy } from "./copy-and-verify-entries.ts";
@@ -42,7 +43,6 @@ export interface SnapshotCopyContext {
   readonly signal: AbortSignal;
 }
 
-const reportExpiry = { ttlMillis: 86_400_000, maxIdleMillis: 0 };
 /** The cleanup must end within the pod's termination grace period. */
 const cleanupMillis = 3_000;
 
@@ -151,9 +151,4 @@ async function readReport(maps: ClusterMaps, { reportKey }: SnapshotCopyRequest)
   } catch (cause) {
     throw new Error(`the entry ${reportKey} of map ${stagingMap} is not the report of a copy`, { cause });
   }
-}
-
-function writeReport(maps: ClusterMaps, { reportKey }: SnapshotCopyRequest, report: CopyReport): Promise<void> {
-  const entry = { key: serializeString(reportKey), value: serializeString(JSON.stringify(report)) };
-  return maps.expiry(stagingMap).put([{ ...entry, expiry: reportExpiry }]);
 }

@@ -28,7 +28,7 @@ import {
   requestEntry,
   takePreparedJob,
 } from "./staged-entries.ts";
-import { copyReport, preparationReport } from "./staging-reports.ts";
+import { copyReport, importReport, preparationReport } from "./staging-reports.ts";
 import { exportedSnapshotMapName, readStatefulVertices } from "./stateful-vertices.ts";
 import { removeJars } from "./stored-jars.ts";
 
@@ -51,6 +51,7 @@ export function createJobDeployer(options: EngineJobsOptions = {}): JobDeployer 
     preparation: (target, key, signal) =>
       read(target, signal, (session) => readReport(session, key, preparationReport)),
     copy: (target, key, signal) => read(target, signal, (session) => readReport(session, key, copyReport)),
+    imported: (target, key, signal) => read(target, signal, (session) => readReport(session, key, importReport)),
     discard: (target, key, signal) =>
       ask(target, signal, async (session) => {
         await discardEntries(session, key);

@@ -2,7 +2,7 @@ import type { MemberTarget } from "../jobs/client.ts";
 import type { JobId } from "../jobs/job-id.ts";
 import type { Answer } from "../known-or-unknown.ts";
 import type { JarSubmission } from "./staged-entries.ts";
-import type { CopyReport, PreparationReport } from "./staging-reports.ts";
+import type { CopyReport, ImportReport, PreparationReport } from "./staging-reports.ts";
 import type { JarRemoval } from "./stored-jars.ts";
 
 /** A job's own snapshot, or an exported one. */
@@ -29,6 +29,7 @@ export interface JobDeployer {
   /** A known `undefined` means that there is no report, because none was written or it has expired. */
   preparation(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<PreparationReport | undefined>>;
   copy(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<CopyReport | undefined>>;
+  imported(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<ImportReport | undefined>>;
   /** Removes a helper's entries from the staging map, and the jar that it uploaded unless that was submitted. */
   discard(target: MemberTarget, key: string, signal: AbortSignal): Promise<Answer<"Done">>;
   /** Reads the stamp of the JetJob with this name. */

@@ -4,6 +4,7 @@
  */
 
 import * as z from "zod";
+import { importedCopySchema } from "../../hazelcast/imported-copy.ts";
 import { restartRiskSchema, stateShapeSchema } from "../../hazelcast/state-shape.ts";
 
 /** Each report is a JSON string under the helper's key. Other entries of the helper have keys that begin with `KEY/`. */
@@ -43,5 +44,13 @@ export const copyReport = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("Copied"), snapshotId: z.number(), bytes: z.number() }),
 ]);
 
+/** It is written last, and means that all entries are in the cluster for as long as none of these members has left. */
+export const importReport = z.object({
+  kind: z.literal("Imported"),
+  members: z.array(z.string()),
+  copy: importedCopySchema,
+});
+
+export type ImportReport = z.output<typeof importReport>;
 export type PreparationReport = z.output<typeof preparationReport>;
 export type CopyReport = z.output<typeof copyReport>;

@@ -1,11 +1,10 @@
-/** Chooses the copy that `archive download` fetches. */
+/** Chooses the copy that a download or an import fetches. */
 
 import { choose } from "../../../copies/choose.ts";
 import { formatShortSize } from "../../../lib/format-numbers.ts";
 import { newestComplete, selectGeneration } from "../../command/select-generation.ts";
 import { ArchiveError } from "../../format/errors.ts";
-import { describeCopy, describeSkip } from "../describe-copies.ts";
-import type { BucketCopy } from "./stops-and-marks.ts";
+import { describeCopy, describeSkip, type NamedCopy } from "../describe-copies.ts";
 
 /**
  * @param copies sorted newest first
@@ -13,7 +12,7 @@ import type { BucketCopy } from "./stops-and-marks.ts";
  * @returns the copy, the one that a recovery without a name prefers, and why each newer one is skipped
  * @throws ArchiveError, UsageError
  */
-export function chooseDownload(place: string, copies: readonly BucketCopy[], name: string | undefined, option: string) {
+export function chooseDownload<C extends NamedCopy>(place: string, copies: readonly C[], name: string | undefined, option: string) {
   const { chosen: latest, rival, skipped } = choose(copies, { kind: "recovery" });
   if (name !== undefined) return { chosen: chooseByName(place, copies, name, option), latest, skips: [] };
   if (latest && rival) {
@@ -31,14 +30,14 @@ export function chooseDownload(place: string, copies: readonly BucketCopy[], nam
   return { chosen, latest, skips: skipped.map(describeSkip) };
 }
 
-const idOf = ({ kind, number, nonce }: BucketCopy) => `${kind}-${number}-${nonce}`;
+const idOf = ({ kind, number, nonce }: NamedCopy) => `${kind}-${number}-${nonce}`;
 
-function describeWithSize(copy: BucketCopy): string {
+function describeWithSize(copy: NamedCopy): string {
   return `${describeCopy(copy)} (${formatShortSize(copy.bytes)}, by the JetCluster with the UID ${copy.writer})`;
 }
 
 /** Backups and archives are numbered separately, and a bare number means a backup. */
-function chooseByName(place: string, copies: readonly BucketCopy[], name: string, option: string): BucketCopy {
+function chooseByName<C extends NamedCopy>(place: string, copies: readonly C[], name: string, option: string): C {
   const id = name.replace(/^archive-/, "");
   const ofKind = id.includes("-") ? copies : copies.filter(({ kind }) => kind === (id === name ? "backup" : "archive"));
   // An archive that was also uploaded by hand is in both folders.

@@ -83,7 +83,7 @@ export function archivePodIdentity(
 const givesWay = ({ task }: ArchiveStep) => task.kind === "catch-up";
 
 /** The source of a migration is another cluster, without TLS. The plugin derives its Jobs from the container of a backup. */
-const tasksWithMembers: readonly TaskInput["kind"][] = ["save", "backup", "restore", "copy-snapshot"];
+const tasksWithMembers: readonly TaskInput["kind"][] = ["save", "backup", "restore", "copy-snapshot", "import"];
 
 function tlsFor(
   { cluster, helpersUseTls = false }: PodContext,
