@@ -10,6 +10,7 @@ import { benchJobUpgrade } from "./bench/job-upgrade/job-upgrade.ts";
 import { benchKafka } from "./bench/kafka.ts";
 import { benchMemberFaults } from "./bench/member-faults.ts";
 import { benchMigration } from "./bench/migration.ts";
+import { benchPromotion } from "./bench/promotion.ts";
 import { benchRestoreMap } from "./bench/restore-map.ts";
 import { benchResults } from "./bench/results.ts";
 import { benchSave } from "./bench/save.ts";
@@ -32,6 +33,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- member-faults [--faults=…] [--sides=…]`
  * - `npm run bench -- restore-map [--rounds=…] [--megabytes=…]`
  * - `npm run bench -- migration [--rounds=…] [--entries=…]`
+ * - `npm run bench -- promotion`
  * - `npm run bench -- results [--rounds=…]`
  * - `npm run bench -- save [--against=COMMIT] [--rounds=…] [--workloads=1000x100,1000x100+ttl] [--members=…] [--cpus=…]
  * [--thread-percent=…] [--volume-megabytes=…]`
@@ -53,6 +55,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   "member-faults": benchMemberFaults,
   "restore-map": benchRestoreMap,
   migration: benchMigration,
+  promotion: benchPromotion,
   results: benchResults,
   save: benchSave,
   scale: benchScale,

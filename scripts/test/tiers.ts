@@ -36,6 +36,8 @@ export const fullOnlyFiles = [
   // These compile Flux's apply code, which takes minutes. api/examples has the short cases.
   ...paths("integration", ["cli/flux"]),
   ...paths("e2e", ["install/flux"]),
+  // This needs two clusters, a broker and a bucket. The integration file archive/import has the short cases.
+  ...paths("e2e", ["jobs/promotion"]),
   // This waits for a dozen windows of load samples.
   ...paths("e2e", ["jobs/autoscaling"]),
   // These test the fake Enterprise member, which contains no code of the operator.

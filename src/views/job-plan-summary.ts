@@ -1,7 +1,9 @@
 /** Puts the forecast for a JetJob into words. The texts contain values of the spec, so the caller must escape them. */
 
 import type { JetJob } from "../api/jetjob/jet-job.ts";
+import type { StartFromCopy } from "../api/jetjob/start-from-copy.ts";
 import type { JobForecast, PredictedRollout } from "../jetjob/core/forecast/predict-job-change.ts";
+import { importedSnapshotName } from "../jetjob/core/model/imported-state.ts";
 
 export interface JobPlanSummary {
   readonly headline: string;
@@ -23,7 +25,7 @@ export function summarizeJobPlan(job: JetJob, { change, rollout, blocker }: JobF
   if (rollout) {
     const steps = listSteps(job, rollout);
     const notKnown = listUnknowns(job, rollout);
-    return { headline: rolloutHeadline(rollout), steps, warning: stateWarning(job, rollout), notKnown };
+    return { headline: rolloutHeadline(job, rollout), steps, warning: stateWarning(job, rollout), notKnown };
   }
   const wasRolledBack = blocker?.check === "RolledBack";
   const headline = wasRolledBack
@@ -32,18 +34,39 @@ export function summarizeJobPlan(job: JetJob, { change, rollout, blocker }: JobF
   return { headline, steps: [], warning: undefined, notKnown: [] };
 }
 
-function rolloutHeadline({ kind, revision, state, snapshot, adoptsJob }: PredictedRollout): string {
+/** Returns the request that the rollout would apply, if it is a start from a copy. */
+function copyOf(job: JetJob, { snapshot }: PredictedRollout): StartFromCopy | undefined {
+  return snapshot === importedSnapshotName(job) ? job.spec.startFrom?.copy : undefined;
+}
+
+function describeCopy({ name = "latest", cluster, s3, azure }: StartFromCopy): string {
+  const place = cluster
+    ? `on the volume of ${cluster}`
+    : `in ${s3?.bucket ?? azure?.container}/${(s3 ?? azure)?.prefix}`;
+  return `${name === "latest" ? "the newest copy" : name} ${place}`;
+}
+
+function rolloutHeadline(job: JetJob, rollout: PredictedRollout): string {
+  const { kind, revision, state, snapshot, adoptsJob } = rollout;
+  const copy = copyOf(job, rollout);
   const actions = {
     Deploy: "deploy revision",
     Upgrade: adoptsJob ? "adopt the running job and upgrade it to revision" : "upgrade the job to revision",
     Rollback: "roll the job back to revision",
     Resubmit: "resubmit revision",
   };
-  const origins = { Kept: "keeping its state", Snapshot: `from the snapshot ${snapshot}`, Empty: "without state" };
+  const origins = {
+    Kept: "keeping its state",
+    Snapshot: `from ${copy ? describeCopy(copy) : `the snapshot ${snapshot}`}`,
+    Empty: "without state",
+  };
   return `the operator would ${actions[kind]} ${revision}, ${origins[state]}`;
 }
 
-function listSteps({ spec }: JetJob, rollout: PredictedRollout): string[] {
+function listSteps(job: JetJob, rollout: PredictedRollout): string[] {
+  const { spec } = job;
+  const copy = copyOf(job, rollout);
+  const maps = copy?.maps?.map(({ name }) => name).join(", ");
   const { source, state, snapshot, replacesJob, canRollBack } = rollout;
   const preparation = spec.sql ? "creates the SQL mappings and validates the statement" : `runs main of ${source}`;
   const origins = { Kept: "from the copy", Snapshot: `from ${snapshot}`, Empty: "without state" };
@@ -51,9 +74,12 @@ function listSteps({ spec }: JetJob, rollout: PredictedRollout): string[] {
   const failure = canRollBack ? "rolls back" : "has no stable revision to roll back to";
   return [
     `${preparation} in a helper pod${replacesJob ? ", while the current job is left alone" : ""}`,
+    copy &&
+      `imports the job's state as the snapshot ${snapshot}${maps ? ", and checks that the maps have no other entries" : ""}`,
     state !== "Empty" &&
       "checks that the new revision has a processing guarantee and a stage of the same name for all state",
     replacesJob && `suspends the current job with a final snapshot, ${stop}, and cancels the job`,
+    maps ? `loads the maps ${maps}, which a rollback does not empty again` : undefined,
     `submits the new revision ${origins[state]}`,
     `waits for its first snapshot, or for a minute if it has no guarantee; if it fails before, the operator ${failure}`,
   ].filter((step) => typeof step === "string");
@@ -78,7 +104,9 @@ function listUnknowns({ spec }: JetJob, { state }: PredictedRollout): string[] {
     : "whether a stage with state was renamed or removed, and whether the new code can read the state";
   return [
     program,
-    ...(state === "Snapshot" ? ["whether the snapshot exists"] : []),
+    ...(state === "Snapshot"
+      ? [spec.startFrom?.copy ? "whether the copy has the job and its maps" : "whether the snapshot exists"]
+      : []),
     ...(state === "Empty" ? [] : [fit]),
   ];
 }

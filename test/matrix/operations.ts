@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { backupContents } from "../../src/api/archive/listings.ts";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
+import { startFromPatch } from "../../src/api/jetjob/start-from.ts";
 import { until } from "../cluster/run.ts";
 import { runSuggestedCommand } from "../e2e/support/jobs/job-cluster.ts";
 import { deleteMemberPods } from "../e2e/support/members/delete-member-pods.ts";
@@ -38,6 +39,7 @@ export const operations: readonly Operation[] = [
   { name: "backup", passage: "Live", run: backUp },
   { name: "map-restore", passage: "Live", run: restoreMaps },
   { name: "job-restore", passage: "Live", run: restoreJobs },
+  { name: "job-from-copy", passage: "Live", run: startJobsFromCopy },
   { name: "restore", passage: "Backup", run: restore },
   { name: "suspended-restore", passage: "Backup", run: restoreSuspended },
   { name: "migration", passage: "Live", run: migrate },
@@ -147,7 +149,17 @@ async function restoreJobs(cluster: TestedCluster, rows?: RestartedJobs): Promis
   let id: string | undefined;
   await rows?.replaceJetJobState(async (job) => {
     id ??= await backUp(cluster);
-    return JSON.parse(await plugin(cluster, "backup restore", id, `--job=${job}`, "-o", "json")).startFrom;
+    return startFromPatch(
+      JSON.parse(await plugin(cluster, "backup restore", id, `--job=${job}`, "-o", "json")).startFrom,
+    );
+  });
+}
+
+async function startJobsFromCopy(cluster: TestedCluster, rows?: RestartedJobs): Promise<void> {
+  let name: string | undefined;
+  await rows?.replaceJetJobState(async () => {
+    name ??= await backUp(cluster);
+    return startFromPatch({ token: name, copy: { cluster: cluster.name, name, original: "Gone" } });
   });
 }
 

@@ -82,7 +82,7 @@ const recurringFaults: Partial<Record<FaultKind, (world: World) => void>> = {
 };
 
 /** Must be called before a fault removes a member, because jobs may hang when two members leave at once. */
-function recordImminentMemberLoss(world: World): void {
+export function recordImminentMemberLoss(world: World): void {
   world.struckAt = world.timeline.now;
   if (isRemovingMembers(world, world.ledger)) world.recordedJobs.membersEnded = true;
 }

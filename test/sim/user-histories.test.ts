@@ -36,7 +36,7 @@ async function expectToPass(name: string, histories: readonly History[], reached
 const searchedSeeds = 200;
 
 const requiredCases = [
-  ...["onlyNamedPrograms", "backlogGoesToEdit", "keptCanBeReturnedTo", "deletedStartsClean"].map(
+  ...["onlyNamedPrograms", "backlogGoesToEdit", "keptCanBeReturnedTo", "deletedStartsClean", "copyAppliedWhole"].map(
     (name) => `checked: ${name}`,
   ),
   ...["PositionMoved", "Retained", "RolledBack", "StateReplaced"].map((reason) => `JetJob event: ${reason}`),

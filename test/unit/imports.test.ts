@@ -109,6 +109,7 @@ test.each(["kube", "runtime"])("%s knows none of the operator's own kinds", (par
 const clusterModulesForJetJobs = [
   "jetcluster/controller/operator-settings.ts",
   "jetcluster/controller/watch-jet-jobs.ts",
+  "jetcluster/core/desired/archive/read-copy-for-jet-job.ts",
   "jetcluster/core/desired/desired-state-inputs.ts",
   "jetcluster/core/desired/helper-pod-settings.ts",
   "jetcluster/core/desired/helper-pod.ts",

@@ -598,8 +598,8 @@ spec:
                   required:
                     - token
                   x-kubernetes-validations:
-                    - rule: "(has(self.snapshot) ? 1 : 0) + (has(self.empty) && self.empty ? 1 : 0) == 1"
-                      message: "exactly one of snapshot and empty: true must be given"
+                    - rule: "(has(self.snapshot) ? 1 : 0) + (has(self.copy) ? 1 : 0) + (has(self.empty) && self.empty ? 1 : 0) == 1"
+                      message: "exactly one of snapshot, copy and empty: true must be given"
                   x-kubernetes-map-type: atomic
                   properties:
                     snapshot:
@@ -608,6 +608,230 @@ spec:
                       pattern: ^[!-~]+$
                       minLength: 1
                       maxLength: 253
+                    copy:
+                      type: object
+                      description: A backup, or the archive of a stop, that has the job's state. It applies once for each token, so other edits have no effect afterwards.
+                      required:
+                        - original
+                      x-kubernetes-validations:
+                        - rule: "(has(self.s3) ? 1 : 0) + (has(self.azure) ? 1 : 0) + (has(self.cluster) ? 1 : 0) == 1"
+                          message: exactly one of s3, azure and cluster must be given
+                      properties:
+                        s3:
+                          type: object
+                          description: A bucket in Amazon S3 or an S3-compatible store.
+                          required:
+                            - bucket
+                            - prefix
+                          properties:
+                            bucket:
+                              type: string
+                              description: The name of an existing bucket.
+                              minLength: 1
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^(s3://)?[a-z0-9][-._a-z0-9]{1,61}[a-z0-9]/?$")
+                                  message: must be a bucket name
+                                  messageExpression: "'must be a bucket name of 3 to 63 lowercase letters, digits, dots, hyphens or underscores (a path belongs in prefix); it is \"' + self + '\"'"
+                            prefix:
+                              type: string
+                              description: The path under which the source cluster stores its copies. It is `NAMESPACE/NAME` unless that cluster sets another.
+                              minLength: 1
+                              maxLength: 512
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^/?([-A-Za-z0-9!_.*'()=+@:,]+/?)+$") && !self.matches(r'(^|/)[.][.]?(/|$)')
+                                  message: must be a relative path
+                                  messageExpression: "'must be a relative path such as team/orders, made of letters, digits and -_.!*()=+@:, with single slashes and no . or .. segments; it is \"' + self + '\"'"
+                            endpoint:
+                              type: string
+                              description: The URL of an S3-compatible store. Omit it for Amazon S3.
+                              minLength: 1
+                              maxLength: 512
+                              x-kubernetes-validations:
+                                - rule: isURL(self) && url(self).getScheme() in ['http', 'https'] && url(self).getHost() != '' && !self.contains('@')
+                                  message: must be a URL with http or https, without a user, such as https://minio.example.com:9000
+                            region:
+                              type: string
+                              description: The bucket's region. If unset, the store is asked for it.
+                              minLength: 1
+                              maxLength: 63
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^[-A-Za-z0-9]+$")
+                                  message: must be a region code
+                                  messageExpression: "'must be a region code such as eu-central-1; it is \"' + self + '\"'"
+                            pathStyle:
+                              type: boolean
+                              description: Puts the bucket name in the URL path instead of the host name. Most self-hosted stores need this.
+                              default: false
+                            credentialsSecretRef:
+                              type: object
+                              description: A Secret with the keys AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and, optionally, AWS_SESSION_TOKEN. Without it, the ServiceAccount of the cluster's podTemplate needs access. It only lists and reads.
+                              required:
+                                - name
+                              properties:
+                                name:
+                                  type: string
+                                  description: A Secret in this namespace.
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                  minLength: 1
+                                  maxLength: 253
+                            authorityConfigMapRef:
+                              type: object
+                              description: The CA certificates to trust instead of the public ones.
+                              required:
+                                - name
+                              properties:
+                                name:
+                                  type: string
+                                  description: A ConfigMap in this namespace.
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                  minLength: 1
+                                  maxLength: 253
+                                key:
+                                  type: string
+                                  description: The key that holds the PEM certificates.
+                                  default: ca.crt
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                                  minLength: 1
+                                  maxLength: 253
+                        azure:
+                          type: object
+                          description: A container in Azure Blob Storage.
+                          required:
+                            - account
+                            - container
+                            - prefix
+                          properties:
+                            account:
+                              type: string
+                              description: The name of the storage account.
+                              minLength: 1
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^[a-z0-9]{3,24}$")
+                                  message: must be a storage account name
+                                  messageExpression: "'must be a storage account name of 3 to 24 lowercase letters or digits; it is \"' + self + '\"'"
+                            container:
+                              type: string
+                              description: The name of an existing container.
+                              minLength: 1
+                              maxLength: 128
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^[a-z0-9][-a-z0-9]{1,61}[a-z0-9]$")
+                                  message: must be a container name
+                                  messageExpression: "'must be a container name of 3 to 63 lowercase letters, digits or hyphens (a path belongs in prefix); it is \"' + self + '\"'"
+                            prefix:
+                              type: string
+                              description: The path under which the source cluster stores its copies. It is `NAMESPACE/NAME` unless that cluster sets another.
+                              minLength: 1
+                              maxLength: 512
+                              x-kubernetes-validations:
+                                - rule: self.matches(r"^/?([-A-Za-z0-9!_.*'()=+@:,]+/?)+$") && !self.matches(r'(^|/)[.][.]?(/|$)')
+                                  message: must be a relative path
+                                  messageExpression: "'must be a relative path such as team/orders, made of letters, digits and -_.!*()=+@:, with single slashes and no . or .. segments; it is \"' + self + '\"'"
+                            endpoint:
+                              type: string
+                              description: The URL of the account. Defaults to `https://ACCOUNT.blob.core.windows.net`.
+                              minLength: 1
+                              maxLength: 512
+                              x-kubernetes-validations:
+                                - rule: isURL(self) && url(self).getScheme() in ['http', 'https'] && url(self).getHost() != '' && !self.contains('@') && !self.contains('?')
+                                  message: must be the account's URL with http or https; a SAS token belongs in credentialsSecretRef
+                            credentialsSecretRef:
+                              type: object
+                              description: A Secret with the key AZURE_STORAGE_KEY or AZURE_STORAGE_SAS_TOKEN. Without it, the ServiceAccount of the cluster's podTemplate needs access. It only lists and reads.
+                              required:
+                                - name
+                              properties:
+                                name:
+                                  type: string
+                                  description: A Secret in this namespace.
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                  minLength: 1
+                                  maxLength: 253
+                            authorityConfigMapRef:
+                              type: object
+                              description: The CA certificates to trust instead of the public ones.
+                              required:
+                                - name
+                              properties:
+                                name:
+                                  type: string
+                                  description: A ConfigMap in this namespace.
+                                  pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                                  minLength: 1
+                                  maxLength: 253
+                                key:
+                                  type: string
+                                  description: The key that holds the PEM certificates.
+                                  default: ca.crt
+                                  pattern: ^[-._a-zA-Z0-9]+$
+                                  minLength: 1
+                                  maxLength: 253
+                        cluster:
+                          type: string
+                          description: A JetCluster in this namespace whose archive volume has the copy. It must set `spec.jobs.allowJetJobs`.
+                          pattern: ^[a-z]([-a-z0-9]*[a-z0-9])?$
+                          minLength: 1
+                          maxLength: 40
+                        name:
+                          type: string
+                          description: The ID, number or directory name of the backup, such as `backup-7` or `archive-2`. Unset or `latest` means the newest complete copy that no restore has discarded.
+                          minLength: 1
+                          maxLength: 64
+                          x-kubernetes-validations:
+                            - rule: self.matches(r"^(latest|(generation-|backup-|archive-)?[1-9][0-9]{0,8}(-[0-9a-f]{16})?)$")
+                              message: must be a backup number
+                              messageExpression: "'must be a backup number such as 7, an ID such as backup-7, latest, or a directory name such as generation-7-0123456789abcdef; it is \"' + self + '\"'"
+                        job:
+                          type: string
+                          description: The name of the job in the copy. Defaults to the name of this JetJob's job.
+                          minLength: 1
+                          maxLength: 200
+                        original:
+                          type: string
+                          description: Running means that the copied job still runs or may ever be resumed, so its transactions are left to it. With Gone, this job commits the output that was pending in the snapshot.
+                          enum:
+                            - Running
+                            - Gone
+                        maps:
+                          type: array
+                          description: The maps to load from the same copy before the job starts. A map that has other entries is never written.
+                          maxItems: 16
+                          x-kubernetes-list-type: map
+                          x-kubernetes-list-map-keys:
+                            - name
+                          items:
+                            type: object
+                            required:
+                              - name
+                            properties:
+                              name:
+                                type: string
+                                description: The name of the map, in the copy and in this cluster.
+                                minLength: 1
+                                maxLength: 255
+                                x-kubernetes-validations:
+                                  - rule: "!self.startsWith('__') && !self.startsWith('hz:')"
+                                    message: must not begin with __ or hz:, because such maps belong to Hazelcast
+                              allowSideEffects:
+                                type: boolean
+                                description: Lets the map's MapStore or event journal see the writes.
+                        keySecretRef:
+                          type: object
+                          description: A Secret with the key of an encrypted copy. Defaults to the keys of `cluster`, or of this JetJob's cluster for a bucket.
+                          required:
+                            - name
+                          properties:
+                            name:
+                              type: string
+                              description: A Secret in this namespace.
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?(\.[a-z0-9]([-a-z0-9]*[a-z0-9])?)*$
+                              minLength: 1
+                              maxLength: 253
+                        allowUnencrypted:
+                          type: boolean
+                          description: Accepts a copy that is not encrypted, although there are keys.
                     empty:
                       type: boolean
                       description: Set it to true to start without state.
@@ -1053,6 +1277,60 @@ spec:
                   description: When `spec.startFrom` last set the job's state. A recovery from an earlier copy undoes that.
                   format: date-time
                   maxLength: 64
+                startFrom:
+                  type: object
+                  description: What became of the last `spec.startFrom.copy`.
+                  required:
+                    - token
+                    - result
+                    - message
+                  properties:
+                    token:
+                      type: string
+                      description: The token of the request.
+                      maxLength: 128
+                    result:
+                      type: string
+                      description: Pending, Applied, or Withdrawn if it has left entries in maps.
+                      maxLength: 128
+                    copy:
+                      type: string
+                      description: The ID of the backup or archive. It is chosen once.
+                      maxLength: 1024
+                    copiedAt:
+                      type: string
+                      description: When the copy was begun.
+                      format: date-time
+                      maxLength: 64
+                    snapshotAt:
+                      type: string
+                      description: The time of the job's state. Output since then is produced again.
+                      format: date-time
+                      maxLength: 64
+                    maps:
+                      type: array
+                      description: The maps that belong to the job.
+                      maxItems: 16
+                      x-kubernetes-list-type: atomic
+                      items:
+                        type: object
+                        required:
+                          - name
+                          - entries
+                        properties:
+                          name:
+                            type: string
+                            description: The map.
+                            maxLength: 1024
+                          entries:
+                            type: integer
+                            description: Its entries in the copy.
+                            minimum: 0
+                            format: int64
+                    message:
+                      type: string
+                      description: How old the state is, what is repeated, and what has been written.
+                      maxLength: 4096
                 snapshotCopies:
                   type: array
                   description: Exported snapshots of this job that `spec.startFrom` can name, unless a restore has discarded them.

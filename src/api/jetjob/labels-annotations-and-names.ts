@@ -29,7 +29,7 @@ export const helperContainerName = "main";
 /** The init container of a preparation pod that copies the jar from its image, or downloads it. */
 export const jarContainerName = "jar";
 
-export const helperTasks = ["prepare", "copy", "force"] as const;
+export const helperTasks = ["prepare", "copy", "force", "import", "load"] as const;
 export type HelperTask = (typeof helperTasks)[number];
 
 /** Names of the objects that the operator creates for the JetJob `name`. */
@@ -62,3 +62,6 @@ export const isSnapshotCopy = (snapshot: string) => /\.r\d+$/.test(snapshot);
 export function isSnapshotCopyOf(name: string, snapshot: string): boolean {
   return snapshot.startsWith(`${name}.r`) && /^\d+$/.test(snapshot.slice(name.length + 2));
 }
+
+/** The exported snapshots that hold the state of a `spec.startFrom.copy` begin with this. No label has a dot, so none is a named snapshot. */
+export const importedSnapshotPrefix = (name: string) => `${name}.copy.`;

@@ -2,11 +2,13 @@
 
 import * as z from "zod";
 import { atomicMap, rules, text } from "../common/reusable-field-schemas.ts";
+import { startFromCopy } from "./start-from-copy.ts";
 
 const forms = {
   snapshot: text(253, "^[!-~]+$")
     .describe("Name of an exported snapshot in the cluster, such as one from status.snapshotCopies.")
     .exactOptional(),
+  copy: startFromCopy.exactOptional(),
   empty: z.boolean().describe("Set it to true to start without state.").exactOptional(),
 };
 

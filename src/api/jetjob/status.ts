@@ -12,6 +12,7 @@ import {
   time,
 } from "../common/shared-status-schemas.ts";
 import { statusLimit } from "../common/validation-limits.ts";
+import { maxImportedMaps } from "./start-from-copy.ts";
 
 export const jobPhases = [
   "Pending",
@@ -196,6 +197,26 @@ export const status = z
       .exactOptional(),
     stateReplacedAt: time()
       .describe("When `spec.startFrom` last set the job's state. A recovery from an earlier copy undoes that.")
+      .exactOptional(),
+    startFrom: z
+      .object({
+        token: shortText().describe("The token of the request."),
+        result: shortText().describe("Pending, Applied, or Withdrawn if it has left entries in maps."),
+        copy: name().describe("The ID of the backup or archive. It is chosen once.").exactOptional(),
+        copiedAt: time().describe("When the copy was begun.").exactOptional(),
+        snapshotAt: time()
+          .describe("The time of the job's state. Output since then is produced again.")
+          .exactOptional(),
+        maps: z
+          .array(
+            z.object({ name: name().describe("The map."), entries: amount().describe("Its entries in the copy.") }),
+          )
+          .max(maxImportedMaps)
+          .meta({ ...atomic, description: "The maps that belong to the job." })
+          .exactOptional(),
+        message: longText().describe("How old the state is, what is repeated, and what has been written."),
+      })
+      .describe("What became of the last `spec.startFrom.copy`.")
       .exactOptional(),
     snapshotCopies: z
       .array(name())

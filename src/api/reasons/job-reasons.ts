@@ -48,8 +48,16 @@ export const jobBlockReasons = {
   },
   Copying: {
     resolution: "Transient",
-    meaning: "A pod is starting, copying the job's snapshot, or terminating.",
+    meaning:
+      "A pod is starting, copying the job's snapshot, loading the maps of `spec.startFrom.copy`, or terminating.",
     advice: "Run `kubectl jet logs jetjob/NAME`.",
+  },
+  CopyUnavailable: {
+    resolution: "NeedsUser",
+    meaning:
+      "The copy in `spec.startFrom.copy` cannot be read, lacks the job or a map, or does not fit in the members' heaps. Or a listed map has other entries.",
+    advice:
+      "Remove the cause that the status names, or correct the field. The operator also tries again by itself. See [Promoting a job](restoring.md#promoting-a-job).",
   },
   EngineUpgradePending: {
     resolution: "Transient",
@@ -123,7 +131,7 @@ export const jobBlockReasons = {
   Preparing: {
     resolution: "Transient",
     meaning:
-      "A pod is running `main` or checking the SQL, or is retried after a quota, an eviction or a failed pull. The running job is not affected.",
+      "A pod is running `main`, checking the SQL or reading `spec.startFrom.copy`, or is retried after a quota, an eviction or a failed pull. The running job is not affected.",
     advice: "Run `kubectl jet logs jetjob/NAME`.",
   },
   RequestRejected: {

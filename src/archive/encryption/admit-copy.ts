@@ -39,7 +39,11 @@ export async function keyForNewCopy(task: Task<"save" | "backup">): Promise<Name
  * @param field the object with `keySecretRef` and `allowUnencrypted`, which errors name
  * @throws ArchiveRefusedError, which says nothing about the copy's health, or ArchiveError if it was changed
  */
-export async function admitCopy({ manifest, digest }: ReadManifest, encryption: Decryption | undefined, field = encryptionField) {
+export async function admitCopy(
+  { manifest, digest }: ReadManifest,
+  encryption: Decryption | undefined,
+  field = encryptionField,
+) {
   if (manifest.sealed && encryption) return await decryptManifest(manifest, encryption);
   if (manifest.sealed)
     throw new ArchiveRefusedError(
@@ -80,7 +84,12 @@ export function requireEncryptedUpload(manifest: Manifest): void {
   if (!manifest.sealed) throw notEncrypted(manifest, "it is not uploaded", "make a backup while the cluster runs");
 }
 
-function notEncrypted(manifest: Manifest, consequence: string, remedy: string, field = encryptionField): ArchiveRefusedError {
+function notEncrypted(
+  manifest: Manifest,
+  consequence: string,
+  remedy: string,
+  field = encryptionField,
+): ArchiveRefusedError {
   return new ArchiveRefusedError(
     "NotEncrypted",
     `${nameOf(manifest)} is not encrypted, so ${consequence}`,

@@ -28,7 +28,10 @@ export async function describeImportedCopy(
     snapshotAt: job.snapshotAt ?? createdAt,
     wasRunning: live !== undefined && job.statusBefore !== "SUSPENDED",
     hasJournals: manifest.maps.some(isArchivedJournal),
-    maps: task.maps.map(({ name }) => ({ name, entries: findByName(manifest, "map", listMaps(manifest), name).entries })),
+    maps: task.maps.map(({ name }) => ({
+      name,
+      entries: findByName(manifest, "map", listMaps(manifest), name).entries,
+    })),
     ...(stamped?.id === job.id && { writer: stamped.revision }),
   };
 }

@@ -3,6 +3,7 @@
 import type { Task } from "../../api/archive/task.ts";
 import { ClusterNotWholeError } from "../../engine/maps/client.ts";
 import { NoAnswerError } from "../../engine/protocol/errors.ts";
+import { isDetachedSnapshot } from "../../hazelcast/detached-snapshots.ts";
 import { deleteExportedSnapshot, readRegisteredSummary } from "../cluster/exported-snapshots.ts";
 import { writeReport } from "../cluster/write-report.ts";
 import { isOutage } from "../jar/fetch-jar.ts";
@@ -55,6 +56,11 @@ async function importCopy(task: Task<"import">, context: RestoreContext): Promis
 /** The snapshot's name is reserved for this request, so another state under it is from an attempt that was never recorded. */
 async function importedState(copy: LocalCopy, { job, snapshot }: Task<"import">): Promise<RestorablePart> {
   const part = await jobPart(copy, { name: job, target: snapshot });
+  if (part.collections.some(({ name }) => isDetachedSnapshot(name)) && !isDetachedSnapshot(snapshot))
+    throw new Error(
+      `the job "${job}" had no snapshot of its own yet, so its state names the transactions of a third job; ` +
+        `choose a later copy, or set ${copyField}.original to Running`,
+    );
   return {
     ...part,
     async write(maps, options) {

@@ -16,7 +16,10 @@ import { collectionsOf, describeSideEffects, type SavedMap, writeMap } from "../
 import { copyField } from "./choose-copy.ts";
 
 /** `check` fetches the map's files if it needs them. */
-export function importedMap(copy: LocalCopy, { name, allowSideEffects }: Task<"import">["maps"][number]): RestorablePart {
+export function importedMap(
+  copy: LocalCopy,
+  { name, allowSideEffects }: Task<"import">["maps"][number],
+): RestorablePart {
   const saved = findByName(copy.manifest, "map", listMaps(copy.manifest), name);
   const refusal = (observed: string, remedy: string) =>
     new Error(`the map "${name}" of this cluster ${observed}; ${remedy}, or take it off ${copyField}.maps`);
@@ -60,6 +63,7 @@ async function* readEntries(copy: LocalCopy, saved: SavedMap): AsyncGenerator<re
   for (const file of [...permanent.files, ...(expiring?.files ?? [])]) {
     const path = join(copy.directory, file.path);
     const decode = (entry: RawEntry) => (permanent.files.includes(file) ? entry : decodeExpiring(path, entry));
-    for await (using entries of readMapFile(path, { ...file, nonce, map }, copy.digests)) yield Array.from(entries, decode);
+    for await (using entries of readMapFile(path, { ...file, nonce, map }, copy.digests))
+      yield Array.from(entries, decode);
   }
 }

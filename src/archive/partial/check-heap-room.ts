@@ -52,7 +52,9 @@ function shortage(host: string, needed: number, room: number): Error {
 
 /** The targets' present entries count as free, because they are replaced. */
 function roomFor(parts: readonly RestorablePart[], { maxBytes, usedBytes, maps }: HeapSample): number {
-  const replaced = maps.filter(({ name }) => parts.some(({ targetMap }) => name === targetMap)).reduce((sum, { bytes }) => sum + bytes, 0);
+  const replaced = maps
+    .filter(({ name }) => parts.some(({ targetMap }) => name === targetMap))
+    .reduce((sum, { bytes }) => sum + bytes, 0);
   return roomForUpload({ heapBytes: maxBytes, usedBytes: usedBytes - replaced });
 }
 

@@ -47,7 +47,10 @@ async function runTask(task: PartialTask, options: PartialOptions, beforeFirstWr
   return { outcome: "PartRestored", ...(await restorePart(task, copy, context)) };
 }
 
-export function restoreContext(task: Task<"restore-one" | "import">, { output, signal, addresses }: ProgramOptions): RestoreContext {
+export function restoreContext(
+  task: Task<"restore-one" | "import">,
+  { output, signal, addresses }: ProgramOptions,
+): RestoreContext {
   const policy = addresses ? { addresses } : {};
   const findMembers = async (stop: AbortSignal) => {
     const pods = task.membersOf

@@ -51,7 +51,11 @@ export async function openLocalCopy(
   signal: AbortSignal,
 ): Promise<LocalCopy> {
   const { manifest: stored, location, copy } = await openOrigin(source, cleanup, signal);
-  const manifest = await admitCopy({ manifest: stored, digest: source.digest }, source.encryption, source.encryptionField);
+  const manifest = await admitCopy(
+    { manifest: stored, digest: source.digest },
+    source.encryption,
+    source.encryptionField,
+  );
   const directory = await mkdtemp(join(tmpdir(), "restore-"));
   cleanup.defer(() => rm(directory, { recursive: true, force: true }));
   const digests = new FileDigests();

@@ -16,7 +16,10 @@ import type { RestorablePart } from "./restorable-part.ts";
 const journalWarning =
   "If the job reads an event journal, its state has positions in the journal of the backed-up cluster. It misses events if they are not valid here.";
 
-export async function jobPart(copy: LocalCopy, { name, target }: Pick<Task<"restore-one">, "name" | "target">): Promise<RestorablePart & { readonly summary: Buffer }> {
+export async function jobPart(
+  copy: LocalCopy,
+  { name, target }: Pick<Task<"restore-one">, "name" | "target">,
+): Promise<RestorablePart & { readonly summary: Buffer }> {
   const { state } = findByName(copy.manifest, "job", await listJobs(copy), name);
   if (!state)
     throw new Error(

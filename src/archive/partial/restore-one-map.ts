@@ -86,12 +86,7 @@ async function checkTarget(
   return hasStore ? ["Entries that exist only in the MapStore's database remain there."] : [];
 }
 
-async function writeEntries(
-  maps: ClusterMaps,
-  saved: SavedMap,
-  { target, replace }: Target,
-  options: LoadOptions,
-) {
+async function writeEntries(maps: ClusterMaps, saved: SavedMap, { target, replace }: Target, options: LoadOptions) {
   await maps.createProxy(target);
   if (replace && (await maps.size(target)) > 0) {
     const { hasStore, deserializes } = await readFeatures(maps, target);

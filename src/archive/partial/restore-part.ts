@@ -112,11 +112,7 @@ export async function requireTargetCluster(
 /** The cleanup must end within the pod's termination grace period. */
 const cleanupMillis = 3_000;
 
-async function cleanUp(
-  { clusterId }: TargetCluster,
-  part: RestorablePart,
-  { connect }: RestoreContext,
-): Promise<void> {
+async function cleanUp({ clusterId }: TargetCluster, part: RestorablePart, { connect }: RestoreContext): Promise<void> {
   if (!part.cleanUp) return;
   using cluster = await connect(AbortSignal.timeout(cleanupMillis));
   const view = await cluster.maps.readView();

@@ -6,7 +6,12 @@ import { UsageError } from "../errors.ts";
 import { bucketOfOption } from "./choose-backup-source.ts";
 
 export const partOptions = {
-  map: { type: "string", value: "MAP", description: "restore only this map, into the running cluster" },
+  map: {
+    type: "string",
+    value: "MAP",
+    multiple: true,
+    description: "restore only this map, into the running cluster; can be repeated",
+  },
   job: { type: "string", value: "JOB", description: "restore only this job's state, as a snapshot for spec.startFrom" },
   as: { type: "string", value: "OTHER", description: "the map to write to, or the JetJob to name the snapshot after" },
   replace: { type: "boolean", description: "discard the entries that the map has now" },
@@ -26,30 +31,33 @@ const mapFlags = ["replace", "allow-side-effects"] as const;
 type Values = OptionValues<typeof partOptions> & { readonly "new-volume"?: true; readonly "suspend-jobs"?: true };
 
 /**
- * @returns undefined if the whole cluster is to be restored
+ * @returns an empty list if the whole cluster is to be restored
  * @throws UsageError
  */
-export function parsePart(values: Values): RestoredPart | undefined {
+export function parseParts(values: Values): RestoredPart[] {
   const reject = (flags: readonly (keyof Values)[], problem: string) => {
     const given = flags.find((flag) => values[flag] !== undefined);
     if (given) throw new UsageError(`--${given} ${problem}`);
   };
-  const name = values.map ?? values.job;
+  const names = [...new Set(values.map ?? (values.job === undefined ? [] : [values.job]))];
   if (values.map === undefined) reject(mapFlags, "needs --map");
-  else reject(["job"], "cannot be combined with --map; run the command once for each");
-  if (name === undefined) {
+  else reject(["job"], "cannot be combined with --map; to restore a job with its maps, use spec.startFrom.copy");
+  if (names.length === 0) {
     reject(["as", "bucket-of"], "needs --map or --job");
-    return undefined;
+    return [];
   }
   const kind = values.map === undefined ? "job" : "map";
   reject(["new-volume", "suspend-jobs"], `applies to the whole cluster, and cannot be combined with --${kind}`);
-  const { as = name } = values;
-  if (name === "" || as === "") throw new UsageError(`--${name === "" ? kind : "as"} must not be empty`);
-  if (kind === "map" && isInternal(as))
-    throw new UsageError(
-      `invalid map "${as}": names that begin with __ or hz: belong to Hazelcast; set another with --as`,
-    );
-  return { kind, name, as, replace: values.replace, allowSideEffects: values["allow-side-effects"] };
+  if (names.length > 1) reject(["as"], "names one map, and cannot be combined with a repeated --map");
+  return names.map((name) => {
+    const { as = name } = values;
+    if (name === "" || as === "") throw new UsageError(`--${name === "" ? kind : "as"} must not be empty`);
+    if (kind === "map" && isInternal(as))
+      throw new UsageError(
+        `invalid map "${as}": names that begin with __ or hz: belong to Hazelcast; set another with --as`,
+      );
+    return { kind, name, as, replace: values.replace, allowSideEffects: values["allow-side-effects"] };
+  });
 }
 
 /** @throws UsageError */

@@ -72,6 +72,7 @@ function summaryRows(job: JetJob, now: number): [string, string][] {
     ["Result", status.phase === "Completed" ? findCondition(job, "Ready")?.message : undefined],
     ["Note", suspensionText(job)],
     ["Copies", status.snapshotCopies?.join(", ")],
+    ["Start", status.startFrom?.message],
     ...listWarnings(job).map((text): [string, string] => ["Warning", text]),
   ];
   return rows.flatMap(([fact, value]) => (value ? [[fact, printableText(value)]] : []));

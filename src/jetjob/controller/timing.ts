@@ -62,3 +62,6 @@ export const jobListTiming = {
   /** The pause lets all JetJobs of the cluster report a timeout. It is longer than a status write may be delayed. */
   timeoutPauseMillis: 6_000,
 };
+
+/** An archive pod that has not started after this long may be waiting for the volume that a JetJob's helper has mounted. */
+export const sourcePodStartMillis = 10_000;

@@ -19,6 +19,8 @@ const sql = { statement: "SINK INTO a SELECT * FROM b" };
 const keyRef = { name: "database", key: "password" };
 const inBucket = (key: string) => ({ s3: { bucket: "jars", key }, sha256: "a".repeat(64) });
 const secrets = { credentialsSecretRef: { name: "login" }, authoritySecretRef: { name: "ca" } };
+const fromCopy = (copy: Json) => ({ jar, startFrom: { token: "1", copy: { original: "Running", ...copy } } });
+const backups = { bucket: "backups", prefix: "staging/orders" };
 const withFile = (file: Json) => ({ jar, pod: { files: [file] } });
 const withVariable = (variable: Json) => ({ jar, pod: { env: [{ name: "A", ...variable }] } });
 
@@ -55,6 +57,26 @@ const rejected: readonly (readonly [description: string, spec: Json, message: st
     "exactly one of snapshot",
   ],
   ["startFrom without a token", { jar, startFrom: { empty: true } }, "spec.startFrom.token: Required value"],
+  ["a copy without a place", fromCopy({}), "exactly one of s3, azure and cluster must be given"],
+  [
+    "a copy in two places",
+    fromCopy({ s3: backups, cluster: "a" }),
+    "exactly one of s3, azure and cluster must be given",
+  ],
+  [
+    "a copy that does not say whether its job runs",
+    fromCopy({ cluster: "a", original: undefined }),
+    "copy.original: Required",
+  ],
+  ["a copy without a prefix", fromCopy({ s3: { bucket: "backups" } }), "copy.s3.prefix: Required"],
+  ["a copy outside its bucket", fromCopy({ s3: { ...backups, prefix: "a/../b" } }), "must be a relative path"],
+  ["a copy with another identity", fromCopy({ s3: { ...backups, serviceAccountName: "a" } }), "unknown field"],
+  ["a copy with an invalid name", fromCopy({ cluster: "a", name: "monday" }), "must be a backup number"],
+  [
+    "a copy of an internal map",
+    fromCopy({ cluster: "a", maps: [{ name: "__jet.records" }] }),
+    "must not begin with __",
+  ],
   ["a variable without a value", withVariable({}), "exactly one of value and valueFrom must be given"],
   [
     "an empty valueFrom",
@@ -85,6 +107,8 @@ describe("the API server", () => {
     { jar: { configMap: keyRef } },
     { jar: { ...inBucket("jobs/a 1.jar"), ...secrets } },
     { sql },
+    fromCopy({ s3: backups, name: "backup-7", maps: [{ name: "totals" }] }),
+    fromCopy({ azure: { account: "shop", container: "backups", prefix: "a" } }),
   ])("accepts %j and applies the defaults of the operator's schema", async (spec) => {
     const stored = JSON.parse(await dryRun(spec, "a".repeat(40)));
     expect(stored.spec).toEqual(jetJobSpec.parse({ cluster: "orders", ...spec }));

@@ -19,6 +19,9 @@ export const installedObjectStore = (progress: (line: string) => void): Promise<
 
 export const storeCredentials = { accessKeyId: "AKIASTORE", secretAccessKey: "secret-of-the-store" } as const;
 
+/** They may only list and read. */
+export const readerCredentials = { accessKeyId: "AKIAREADER", secretAccessKey: "secret-of-the-reader" } as const;
+
 export interface ObjectStore extends AsyncDisposable {
   readonly endpoint: string;
   /** The S3 gateway. A separate process stores the data and keeps running when the gateway stops. */
@@ -125,9 +128,15 @@ async function storageArguments(address: string, directory: string, master: numb
 }
 
 async function gatewayArguments(address: string, directory: string, port: number, filer: Ports): Promise<string[]> {
-  const credentials = [{ accessKey: storeCredentials.accessKeyId, secretKey: storeCredentials.secretAccessKey }];
+  const identities = [
+    { name: "backups", keys: storeCredentials, actions: ["Admin"] },
+    { name: "reader", keys: readerCredentials, actions: ["Read", "List"] },
+  ].map(({ keys, ...identity }) => ({
+    ...identity,
+    credentials: [{ accessKey: keys.accessKeyId, secretKey: keys.secretAccessKey }],
+  }));
   const config = join(directory, "s3.json");
-  writeFileSync(config, JSON.stringify({ identities: [{ name: "backups", credentials, actions: ["Admin"] }] }));
+  writeFileSync(config, JSON.stringify({ identities }));
   return [
     ...[`-ip.bind=${address}`, `-port=${port}`, "-port.iceberg=0", `-config=${config}`],
     `-filer=${address}:${filer.http}.${filer.grpc}`,

@@ -63,7 +63,7 @@ export function createJobEngineClients(parts: ClientParts): JobEngineClients {
 
 function createReaders(
   world: World,
-): Pick<JobDeployer, "begin" | "preparation" | "copy" | "discard" | "statefulVertices"> {
+): Pick<JobDeployer, "begin" | "preparation" | "copy" | "imported" | "discard" | "statefulVertices"> {
   return {
     preparation: (target, key) =>
       request(world, target, ({ maps }) => {
@@ -73,7 +73,12 @@ function createReaders(
     copy: (target, key) =>
       request(world, target, ({ maps }) => {
         const entry = maps.staging.get(key);
-        return known(entry?.kind === "Prepared" ? undefined : entry);
+        return known(entry?.kind === "Prepared" || entry?.kind === "Imported" ? undefined : entry);
+      }),
+    imported: (target, key) =>
+      request(world, target, ({ maps }) => {
+        const entry = maps.staging.get(key);
+        return known(entry?.kind === "Imported" ? entry : undefined);
       }),
     begin: (target, key) =>
       change(world, target, "Done", ({ maps }) => void maps.staging.set(`${key}/begin`, { kind: "Connected" })),

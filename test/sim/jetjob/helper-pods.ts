@@ -18,6 +18,7 @@ import { isInCluster, type Member } from "../model/member.ts";
 import { ProgramAborted } from "../model/program-aborted.ts";
 import { isClosedToNewMembers, isSafe, type Subcluster } from "../model/subcluster.ts";
 import type { World } from "../world.ts";
+import { runImport } from "./imports.ts";
 import type { JobRunner } from "./job-runner.ts";
 import { behaviorOf, mainClassOf, programInStatement, risksOf, verticesOf } from "./programs.ts";
 
@@ -97,6 +98,7 @@ class HelperPod {
     const task = this.#args[0] === runCommandName ? taskOf({ args: this.#args }) : undefined;
     try {
       if (task?.kind === "copy-snapshot") await this.#copy(task);
+      else if (task?.kind === "import") await runImport(task, this.#world, () => this.#step(200, 2_000));
       else if (this.#option("force-job")) await this.#force();
       else await this.#prepare(program, jarSha256);
       await timeline.sleep(random.between(50, 2_000));

@@ -7,6 +7,7 @@ import { observationWindowMillis } from "../invariants/ground-truth.ts";
 import type { Deployment, JobState } from "../model/deployment.ts";
 import type { LedgerView } from "../stored-cluster.ts";
 import type { Command } from "./engine-clients.ts";
+import { backupOf, isImported, readLookup } from "./imports.ts";
 import { droppedVertices, type JobHistory } from "./job-history.ts";
 import type { JobWorld } from "./job-world.ts";
 import { canBePrepared, mayFailToStart, mustBeHeld, requestedProgram, risksOf, verticesOf } from "./programs.ts";
@@ -63,6 +64,8 @@ const exactlyOnce: JobInvariant = {
   output({ base }, history, { deployment, from }) {
     const { position } = history.committed;
     if (from.position === position || isRequestedStart(history, deployment)) return undefined;
+    // With nothing left of the earlier job, the same manifest starts from a copy again.
+    if (position === 0 && isImported(deployment.initialSnapshot)) return undefined;
     if (history.mayGoBack) return base.excuse("stateSetBack");
     if (history.wasLedgerDeletedBeforeFirstReport && from.position === 0) return base.excuse("submissionForgotten");
     return `${deployment.program} continues at record ${from.position}, but the output ends at record ${position}`;
@@ -227,6 +230,30 @@ const seekAppliesOnce: JobInvariant = {
   },
 };
 
+const copyAppliedWhole: JobInvariant = {
+  sent({ base }, { jetJob }, { kind }) {
+    const side = base.engine.largest;
+    const isHalfLoaded = kind === "Submit" && side && readLookup(side)?.isWhole === false;
+    const isAccepted = Object.values(jetJob.metadata.annotations ?? {})
+      .join()
+      .includes("keep-state");
+    if (!isHalfLoaded || isAccepted) return undefined;
+    return base.engine.losses.length > 0
+      ? base.excuse("recordsLost")
+      : "a job is submitted while its map is half loaded";
+  },
+  output({ base }, history, { deployment, from }) {
+    const side = base.engine.largest;
+    const start = history.unusedStarts[history.startAppliedBy(deployment)];
+    if (!side || !start?.copy?.maps || from.position !== deployment.initialState.position) return undefined;
+    base.counters.add("checked: copyAppliedWhole");
+    const lookup = readLookup(side);
+    if (lookup?.isWhole && lookup.backup === backupOf(from)) return undefined;
+    const detail = `the job has the state of backup ${backupOf(from)}, but its map is ${JSON.stringify(lookup)}`;
+    return base.engine.losses.length > 0 ? base.excuse("recordsLost") : detail;
+  },
+};
+
 export const jobInvariants = {
   oneVersion,
   sentOnce,
@@ -242,6 +269,7 @@ export const jobInvariants = {
   onlyOwnJob,
   findingsAccepted,
   seekAppliesOnce,
+  copyAppliedWhole,
 };
 
 export type JobInvariantName = keyof typeof jobInvariants;

@@ -2,6 +2,7 @@ import type { JetJob, JetJobSpec } from "../../../src/api/jetjob/jet-job.ts";
 import { sameJson } from "../../../src/lib/same-json.ts";
 import { type Deployment, emptyState, type JobState } from "../model/deployment.ts";
 import type { Job } from "../model/jobs.ts";
+import { isImported } from "./imports.ts";
 import { requestedProgram } from "./programs.ts";
 
 interface Request {
@@ -77,8 +78,14 @@ export class JobHistory {
     this.suspendedAt = spec.suspend ? (this.suspendedAt ?? (isReported ? now : undefined)) : undefined;
     const previous = this.requests.at(-1);
     if (isSameObject && previous?.generation === generation) return;
-    if (spec.startFrom && !sameJson(spec.startFrom, previous?.spec.startFrom)) this.unusedStarts.push(spec.startFrom);
+    if (spec.startFrom && this.#isNewStart(spec.startFrom, previous)) this.unusedStarts.push(spec.startFrom);
     this.requests.push({ generation, spec, program: requestedProgram(spec), state: this.committed });
+  }
+
+  /** For a copy, only the token counts. */
+  #isNewStart(start: NonNullable<JetJobSpec["startFrom"]>, previous: Request | undefined): boolean {
+    if (!start.copy) return !sameJson(start, previous?.spec.startFrom);
+    return !this.requests.some(({ spec }) => spec.startFrom?.copy && spec.startFrom.token === start.token);
   }
 
   accepted(id: string, program: string, acceptedAt: number): void {
@@ -120,7 +127,10 @@ export class JobHistory {
     const first = this.requests.find(({ program }) => program === deployment.program);
     const canApply = (start: JetJobSpec["startFrom"]) =>
       !this.startsFromScratch(deployment) || sameJson(start, first?.spec.startFrom);
-    return this.unusedStarts.findIndex((start) => start.snapshot === deployment.initialSnapshot && canApply(start));
+    const { initialSnapshot } = deployment;
+    return this.unusedStarts.findIndex((start) =>
+      start.copy ? isImported(initialSnapshot) : start.snapshot === initialSnapshot && canApply(start),
+    );
   }
 }
 

@@ -1,6 +1,6 @@
 /** What the engine model knows about a job that has a name and a state, as the jobs of JetJobs do. */
 
-import type { CopyReport, PreparationReport } from "../../../src/engine/deploy/staging-reports.ts";
+import type { CopyReport, ImportReport, PreparationReport } from "../../../src/engine/deploy/staging-reports.ts";
 
 /** The content of a snapshot. Each snapshot of a job consumes one input record and commits its result. */
 export interface JobState {
@@ -39,4 +39,5 @@ export interface JobResult {
 }
 
 /** A helper's entry in the staging map. */
-export type StagedEntry = (PreparationReport & { readonly name: string; readonly program: string }) | CopyReport;
+export type StagedEntry =
+  (PreparationReport & { readonly name: string; readonly program: string }) | CopyReport | ImportReport;

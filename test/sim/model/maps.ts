@@ -8,6 +8,8 @@ export const executionRecordsMap = "__jet.executionRecords";
 export const recordsMap = "__jet.records";
 /** The map that clients update all the time. It holds one counter for each partition. */
 export const clientsMap = "clients";
+/** The map that belongs to a promoted job. */
+export const lookupMap = "lookup";
 const snapshotPrefix = "__jet.snapshot.";
 const exportedPrefix = "__jet.exportedSnapshot.";
 
@@ -70,7 +72,7 @@ export class Maps {
 
   /** The maps that only some workloads have. */
   get optionalNames(): string[] {
-    const written = [jobStampsMap, stockMap].filter((name) => this.#snapshots.has(name));
+    const written = [jobStampsMap, stockMap, lookupMap].filter((name) => this.#snapshots.has(name));
     return [...this.exportedSnapshots.map(exportedSnapshotMapName), ...written];
   }
 

@@ -28,13 +28,18 @@ const prefixSyntax = patternRule(
   "such as team/orders, made of letters, digits and -_.!*()=+@:, with single slashes and no . or .. segments",
 );
 
+export const validPrefix: Rule = {
+  ...prefixSyntax,
+  rule: `${prefixSyntax.rule} && !self.matches(r'(^|/)[.][.]?(/|$)')`,
+};
+
 /**
  * An unchanged prefix is always accepted. Earlier operator versions accepted `.` and `..`, and before Kubernetes 1.33
  * an object that violates a rule cannot get status updates.
  */
 const prefixRule: Rule = {
-  ...prefixSyntax,
-  rule: `oldSelf.hasValue() && oldSelf.value() == self || ${prefixSyntax.rule} && !self.matches(r'(^|/)[.][.]?(/|$)')`,
+  ...validPrefix,
+  rule: `oldSelf.hasValue() && oldSelf.value() == self || ${validPrefix.rule}`,
   optionalOldSelf: true,
 };
 
@@ -108,7 +113,7 @@ export const s3 = z
     "A bucket in Amazon S3 or an S3-compatible store. docs/guide/backup-and-recovery.md lists the required permissions.",
   );
 
-const azure = z
+export const azure = z
   .object({
     account: text(128).meta({
       description: "The name of the storage account.",

@@ -12,7 +12,12 @@ import { describeCopy, describeSkip, type NamedCopy } from "../describe-copies.t
  * @returns the copy, the one that a recovery without a name prefers, and why each newer one is skipped
  * @throws ArchiveError, UsageError
  */
-export function chooseDownload<C extends NamedCopy>(place: string, copies: readonly C[], name: string | undefined, option: string) {
+export function chooseDownload<C extends NamedCopy>(
+  place: string,
+  copies: readonly C[],
+  name: string | undefined,
+  option: string,
+) {
   const { chosen: latest, rival, skipped } = choose(copies, { kind: "recovery" });
   if (name !== undefined) return { chosen: chooseByName(place, copies, name, option), latest, skips: [] };
   if (latest && rival) {

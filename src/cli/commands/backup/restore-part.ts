@@ -53,16 +53,48 @@ interface PartContext {
   readonly show: ShowProgress;
 }
 
-export async function restorePart(call: Call, requested: RestoredPart, source: BackupSource): Promise<number> {
+/** The copy is looked up once, so that all maps come from the same one. They are restored one after the other. */
+export async function restoreParts(
+  call: Call,
+  [requested, ...others]: readonly [RestoredPart, ...RestoredPart[]],
+  source: BackupSource,
+): Promise<number> {
   const [word = "", id = ""] = call.positionals;
   const session = call.connect();
   const show = createProgressPrinter(call.terminal);
   const cluster = withSourceBucket(await readCluster(session, word), source);
-  const part = await withJetJobNames(session, cluster, requested);
-  requireSnapshotName(part);
-  const context = { session, cluster, part, show };
+  const first = await withJetJobNames(session, cluster, requested);
+  requireSnapshotName(first);
+  const context = { session, cluster, part: first, show };
   const interrupted = await reportEarlierRestore(context);
-  requireRunning(session, cluster, part);
+  requireRunning(session, cluster, first);
+  const copy = await findCopy(context, id, source);
+  const parts = [first, ...others];
+  for (const [index, part] of parts.entries()) {
+    const entries = await restoreOne({ ...context, part }, copy, {
+      interrupted: index === 0 ? interrupted : await reportEarlierRestore({ ...context, part }),
+      remaining: others.length > 0 ? parts.slice(index + 1) : undefined,
+    });
+    await call.terminal.print(await formatResult(call, { ...context, part }, copy, entries));
+  }
+  if (first.kind === "map" && (first.as === first.name || first.replace)) {
+    const backUp = session.plugin(`backup create ${cluster.metadata.name} -n ${cluster.metadata.namespace}`);
+    show(
+      `When you have checked the ${others.length > 0 ? "maps" : "map"}, make a backup, so that a recovery does not undo this restore: ${backUp}`,
+    );
+  }
+  if (first.kind === "job" && (source.otherBucket || requested.as !== requested.name))
+    show(
+      "While the original job runs, give the copy's sinks another broker or database, because the state names the original's transactions.",
+    );
+  return 0;
+}
+
+async function findCopy(
+  { session, cluster, show }: PartContext,
+  id: string,
+  source: BackupSource,
+): Promise<RestoreRequest> {
   show(`Looking for ${id}.`);
   const copies = await findCopies({ session, show }, cluster, source.place);
   const copy = resolveId(buildCatalog(copies), id);
@@ -70,6 +102,26 @@ export async function restorePart(call: Call, requested: RestoredPart, source: B
     show(`${id} was made after a possible loss, so it may be incomplete.`);
   const ownCopies = source.otherBucket ? [] : buildCatalog(copies).filter(({ nonce }) => nonce === copy.nonce);
   for (const line of await describeIncompleteCopies(session, cluster, ownCopies)) show(line);
+  return copy;
+}
+
+interface Progress {
+  /** The Job of an interrupted restore that this one repeats. */
+  readonly interrupted: JobRef | undefined;
+  /** With a repeated `--map`, the maps that follow this one. */
+  readonly remaining: readonly RestoredPart[] | undefined;
+}
+
+/**
+ * @returns the number of entries
+ * @throws Refused
+ */
+async function restoreOne(
+  context: PartContext,
+  copy: RestoreRequest,
+  { interrupted, remaining }: Progress,
+): Promise<number> {
+  const { session, cluster, part, show } = context;
   await waitForBackups(context);
   const job = await startRestore(session, await jobWhenIdle(context, copy), interrupted);
   show(`Started the Job ${job.name}. It continues if you interrupt this command.`);
@@ -77,25 +129,20 @@ export async function restorePart(call: Call, requested: RestoredPart, source: B
   if (outcome.kind !== "Restored") {
     const advice =
       part.kind === "map"
-        ? `The map "${part.as}" may be incomplete. Repeat the command with --replace.`
+        ? `The map "${part.as}" may be incomplete. Repeat the command ${remaining ? "for it alone, " : ""}with --replace.`
         : "No job was changed. Repeat the command.";
+    const unchanged = remaining ? `The map "${part.as}" was not changed.` : "Nothing was changed.";
+    const rest = remaining?.length
+      ? ` These were not restored either: ${remaining.map(({ name }) => name).join(", ")}.`
+      : "";
     throw new Refused(
       outcome.kind === "Unchanged"
-        ? `${outcome.cause}. Nothing was changed.${interrupted ? ` ${advice}` : ""}`
-        : `the restore was interrupted: ${outcome.cause}. ${advice}`,
+        ? `${outcome.cause}. ${unchanged}${interrupted ? ` ${advice}` : ""}${rest}`
+        : `the restore was interrupted: ${outcome.cause}. ${advice}${rest}`,
     );
   }
   for (const warning of outcome.warnings) show(warning);
-  if (part.kind === "map" && (part.as === part.name || part.replace)) {
-    const backUp = session.plugin(`backup create ${cluster.metadata.name} -n ${cluster.metadata.namespace}`);
-    show(`When you have checked the map, make a backup, so that a recovery does not undo this restore: ${backUp}`);
-  }
-  if (part.kind === "job" && (source.otherBucket || requested.as !== requested.name))
-    show(
-      "While the original job runs, give the copy's sinks another broker or database, because the state names the original's transactions.",
-    );
-  await call.terminal.print(await formatResult(call, context, copy, outcome.entries));
-  return 0;
+  return outcome.entries;
 }
 
 /** Either name of a JetJob with `spec.jobName` selects its job. Its snapshots have the JetJob's name. */

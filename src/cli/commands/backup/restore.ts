@@ -30,7 +30,7 @@ import { describeBucketBehind } from "../../backup/describe-bucket-behind.ts";
 import { describeNewerJetJobs } from "../../backup/describe-newer-jet-jobs.ts";
 import { describeRepeatedWrites } from "../../backup/describe-repeated-writes.ts";
 import { ignoreNotFound } from "../../backup/helper-kubernetes-job.ts";
-import { parsePart, partOptions } from "../../backup/parse-restored-part.ts";
+import { parseParts, partOptions } from "../../backup/parse-restored-part.ts";
 import { createProgressPrinter, poll, type ShowProgress } from "../../backup/poll-and-print-progress.ts";
 import { describeIncompleteCopies, readClusterLedger } from "../../backup/read-ledger.ts";
 import { findCopies } from "../../backup/run-backup-listing-job.ts";
@@ -39,7 +39,7 @@ import { Refused } from "../../errors.ts";
 import { namespacedName, readCluster } from "../../fetch-clusters.ts";
 import { annotationPatch, editCluster, pausedNotice } from "../../patch-cluster.ts";
 import { formatJson } from "../../terminal-output-formatting.ts";
-import { restorePart } from "./restore-part.ts";
+import { restoreParts } from "./restore-part.ts";
 
 export const backupRestore = defineCommand({
   name: "backup restore",
@@ -72,8 +72,8 @@ If the command fails or is interrupted, run it again to continue.`,
     const { connect, optionValues, terminal, json } = call;
     const [word = "", id = ""] = call.positionals;
     checkBackupId(id);
-    const part = parsePart(optionValues);
-    if (part) return await restorePart(call, part, await parseSource(optionValues, terminal));
+    const [part, ...others] = parseParts(optionValues);
+    if (part) return await restoreParts(call, [part, ...others], await parseSource(optionValues, terminal));
     const place = parsePlace(optionValues.from);
     const session = connect();
     const cluster = await readCluster(session, word);

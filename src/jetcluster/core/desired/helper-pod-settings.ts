@@ -1,6 +1,6 @@
 /**
- * What the helper pods of a JetJob inherit from their cluster. Apart from helper-pod.ts, JetJobs use none of the cluster's
- * other builders, so a change to those reaches a helper pod only through this file.
+ * What the helper pods of a JetJob inherit from their cluster. Apart from helper-pod.ts and read-copy-for-jet-job.ts, JetJobs
+ * use none of the cluster's other builders, so a change to those reaches a helper pod only through these files.
  */
 
 import type { V1Container, V1EnvVar } from "@kubernetes/client-node";

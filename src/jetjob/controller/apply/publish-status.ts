@@ -99,6 +99,7 @@ function recordSkippedEvent({ deps, observation: { jetJob } }: EffectContext, { 
 /** The step that recorded such a failure or rollback has already emitted an event. */
 const reasonsWithOwnEvent: readonly JobBlockReason[] = [
   "CopyFailed",
+  "CopyUnavailable",
   "JobFailed",
   "PreparationFailed",
   "RolledBack",

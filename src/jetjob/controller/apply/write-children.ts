@@ -12,8 +12,9 @@ import { getUncached } from "../../../runtime/ensure-child.ts";
 import type { ReconcileLog } from "../../../runtime/reconcile-log.ts";
 import { WriteRejectedError } from "../../../runtime/rejected-write-backoff.ts";
 import { copyJob } from "../../core/desired/copy-job.ts";
-import type { CopyTask, ForceTask, HelperContext, PrepareTask } from "../../core/desired/helper-inputs.ts";
+import type { HelperContext, HelperRequest } from "../../core/desired/helper-inputs.ts";
 import { jobChildMetadata } from "../../core/desired/helper-pod.ts";
+import { importJob } from "../../core/desired/import-job.ts";
 import { launcherConfigMap } from "../../core/desired/launcher-config-map.ts";
 import { forceJob, prepareJob } from "../../core/desired/prepare-job.ts";
 import { type JobLedger, ledgerKey } from "../../core/ledger/ledger.ts";
@@ -69,14 +70,14 @@ export async function adoptConfigMap({ deps, observation: { jetJob }, signal }: 
   await deps.client.jsonPatch(ref, patch, { fieldManager }, { signal });
 }
 
-export async function createHelper(context: EffectContext, task: PrepareTask | CopyTask | ForceTask): Promise<void> {
+export async function createHelper(context: EffectContext, task: HelperRequest): Promise<void> {
   const { deps, jetCluster, observation, signal } = context;
   const { jetJob: job, cluster } = observation;
   if (!jetCluster || cluster?.version === undefined) throw new RangeError("a helper was planned without a cluster");
   const { clusterName } = cluster;
   const helper = { job, clusterName, cluster: helperPodContext(jetCluster, cluster.version, deps.settings) };
-  if (task.task !== "copy") await ensureLauncher(context, helper);
-  const body = buildHelper(helper, task);
+  if (task.task === "prepare" || task.task === "force") await ensureLauncher(context, helper);
+  const body = buildHelper(context, helper, task);
   const ref = { resource: resources.jobs, namespace: job.metadata.namespace, name: body.metadata?.name ?? "" };
   try {
     await deps.client.create(ref, body, { fieldManager }, { signal });
@@ -87,7 +88,7 @@ export async function createHelper(context: EffectContext, task: PrepareTask | C
   }
 }
 
-function buildHelper(helper: HelperContext, task: PrepareTask | CopyTask | ForceTask) {
+function buildHelper({ deps }: EffectContext, helper: HelperContext, task: HelperRequest) {
   switch (task.task) {
     case "prepare":
       return prepareJob(helper, task);
@@ -95,6 +96,12 @@ function buildHelper(helper: HelperContext, task: PrepareTask | CopyTask | Force
       return copyJob(helper, task);
     case "force":
       return forceJob(helper, task);
+    case "import":
+    case "load": {
+      const { cluster: name } = task.imported.source;
+      const { namespace } = helper.job.metadata;
+      return importJob(helper, task, name === undefined ? undefined : deps.caches.jetClusters.get(namespace, name));
+    }
   }
 }
 

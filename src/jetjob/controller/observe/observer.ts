@@ -23,6 +23,7 @@ import type { JobControllerDependencies } from "../dependencies.ts";
 import type { JobState } from "../per-job-state.ts";
 import { sharedListMillis } from "../timing.ts";
 import type { ClusterJobLister, NamedJobs } from "./list-cluster-jobs.ts";
+import { observeSourceVolume } from "./observe-source-volume.ts";
 import { findUnownedConfigMap, readHelpers, readLedgerObject } from "./read-children.ts";
 import { type Depth, readEngineFacts } from "./read-engine-facts.ts";
 import { withSnapshotDelay } from "./watch-snapshot-delay.ts";
@@ -67,10 +68,21 @@ export async function observe(
   const running = engine.known && engine.jobs.find(({ id, status }) => id === ledger?.job?.id && status === "RUNNING");
   if (!running) state.sampledJob = undefined;
   const flow = running && target ? deps.sampleFlow?.(state, target, running.id) : undefined;
+  const sourceVolume = observeSourceVolume(deps, jetJob, ledger);
   const { refusal } = state;
   const rejectedRequests = state.rejectedWrites.current();
   return {
-    observation: { now: deps.now(), jetJob, ...children, cluster, engine, flow, refusal, rejectedRequests },
+    observation: {
+      now: deps.now(),
+      jetJob,
+      ...children,
+      cluster,
+      engine,
+      sourceVolume,
+      flow,
+      refusal,
+      rejectedRequests,
+    },
     ledgerConfigMap: configMap,
     jetCluster,
     target,
@@ -142,6 +154,7 @@ function clusterFacts(
   return {
     ...described,
     ...(!described.lastRestore && !spec.restoreFrom && { emptyAt: Math.min(...creations) }),
+    uid: metadata.uid,
     allowsJetJobs: spec.jobs.allowJetJobs === true,
     crashedMembers: crashedMemberAddresses(jetCluster, caches.pods.ownedBy(statefulSet?.metadata?.uid ?? "")),
     refusesUploads: !spec.resourceUpload,

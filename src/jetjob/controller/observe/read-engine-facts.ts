@@ -37,15 +37,17 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
   const { jetJob, cluster, listed, depth, signal } = request;
   const jobs = listed.jobs.map((job) => engineJob(job, listed.details, request.now));
   const needed = neededReads(request, jobs);
-  const [snapshots, reports, isNameTaken, stamp] = await Promise.all([
+  const [snapshots, reports, imported, isNameTaken, stamp] = await Promise.all([
     needed.snapshots ? engine.jobs.exportedSnapshots(listed.target, signal) : known(undefined),
     readReports(engine, request, jobs, needed),
+    readImportReport(engine, request, needed),
     readNameTaken(engine, request, jobs),
     needsStamp(request, jobs) ? engine.deployer.stamp(listed.target, jetJob.metadata.name, signal) : known(undefined),
   ]);
   if (!stamp.known) return { known: false, reason: `the JetJob's stamp cannot be read: ${stamp.reason}` };
   if (!snapshots.known) return { known: false, reason: `the exported snapshots cannot be listed: ${snapshots.reason}` };
   if (!reports.known) return { known: false, reason: `the helpers' reports cannot be read: ${reports.reason}` };
+  if (!imported.known) return { known: false, reason: `the helpers' reports cannot be read: ${imported.reason}` };
   // The members are asked last, so that "safe" covers the copy that a report has announced.
   const problem =
     listProblem(request, jobs) ?? (depth === "BeforeEffect" ? await memberProblem(engine, request) : undefined);
@@ -60,6 +62,7 @@ export async function readEngineFacts(engine: JobEngineClients, request: EngineR
     snapshots: snapshots.value,
     stamp: readJobStamp(stamp.value),
     ...reports.value,
+    imported: imported.value,
     isNameTaken,
   };
 }
@@ -168,6 +171,13 @@ async function readReports(
   if (vertices.known) return known({ ...reports, statefulVertices: vertices.value });
   // A damaged snapshot stays damaged, so it must not keep the planner from acting on a new `startFrom`.
   return vertices.exception === "IncompleteSnapshot" ? known({ ...reports, isSnapshotIncomplete: true }) : vertices;
+}
+
+async function readImportReport({ deployer }: JobEngineClients, request: EngineRequest, needed: NeededReads) {
+  const { jetJob, ledger, listed, signal } = request;
+  const helper = ledger?.rollout?.import;
+  if (!needed.preparation || !helper || helper.members) return known(undefined);
+  return await deployer.imported(listed.target, stagingKey(jetJob, helper.attempt), signal);
 }
 
 /** The engine checks a snapshot only when it starts the job, so a backup is the first to notice damage to a suspended one. */

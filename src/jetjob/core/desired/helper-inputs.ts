@@ -1,5 +1,6 @@
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { DesiredContext } from "../../../jetcluster/core/desired/desired-state-inputs.ts";
+import type { Imported } from "../ledger/ledger.ts";
 import type { Program } from "../model/program.ts";
 
 /** What every helper pod of a JetJob is built from. */
@@ -46,6 +47,16 @@ export interface ForceTask {
   readonly jobId: string;
   readonly snapshotId: number | undefined;
 }
+
+/** `import` writes the job's state from a copy to an exported snapshot and checks the maps. `load` writes the maps. */
+export interface ImportTask {
+  readonly task: "import" | "load";
+  readonly attempt: number;
+  readonly imported: Imported;
+  readonly clusterId: string;
+}
+
+export type HelperRequest = PrepareTask | CopyTask | ForceTask | ImportTask;
 
 /** The key under which a helper reports in the staging map. The UID separates JetJobs that had the same name. */
 export function stagingKey({ metadata }: JetJob, attempt: number): string {

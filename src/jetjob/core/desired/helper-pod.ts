@@ -22,7 +22,10 @@ export interface HelperPodParts {
   /** They get `/tmp` too, and the resources of the main container. */
   readonly initContainers?: readonly V1Container[];
   readonly volumes?: readonly V1Volume[];
+  readonly labels?: Strings;
   readonly annotations?: Strings;
+  /** It replaces the cluster's. */
+  readonly securityContext?: V1PodSpec["securityContext"];
   /** They are used in addition to the cluster's. */
   readonly imagePullSecrets?: readonly { readonly name: string }[];
   /** The user and group ID, unless the cluster sets others. Defaults to the user of the operator's image. */
@@ -56,6 +59,7 @@ export function helperJob(context: HelperContext, task: HelperTask, attempt: num
   // The Job has the user's pod labels too, because a Job queueing system selects its Jobs by label.
   const metadata = jobChildMetadata(job, jobChildNames(job.metadata.name).helperJob(task, attempt), {
     ...inherited.labels,
+    ...parts.labels,
     [label.name]: "hazelcast-jet",
     [label.component]: "job-helper",
     [jobLabel.task]: task,
@@ -83,7 +87,7 @@ export function withoutExpansion(text: string): string {
 
 function podSpec(context: HelperContext, parts: HelperPodParts): V1PodSpec {
   const { podSpec: shared, identity, tls } = helperPodSettings(context.cluster);
-  const { userId, initContainers = [], volumes = [] } = parts;
+  const { userId, securityContext, initContainers = [], volumes = [] } = parts;
   const pullSecrets = [...(shared.imagePullSecrets ?? []), ...(parts.imagePullSecrets ?? [])].flatMap(
     ({ name }) => name ?? [],
   );
@@ -94,8 +98,9 @@ function podSpec(context: HelperContext, parts: HelperPodParts): V1PodSpec {
     volumeMounts: [{ name: "tmp", mountPath: "/tmp" }, ...(container.volumeMounts ?? [])],
   });
   const main = { ...parts.container, volumeMounts: [...(parts.container.volumeMounts ?? []), ...tls.mounts] };
+  const usual = hardened(identity, userId);
   return helperPodSpec(context.cluster.cluster.spec, {
-    identity: hardened(identity, userId),
+    identity: securityContext ? { ...usual, pod: { ...usual.pod, securityContext } } : usual,
     terminationGracePeriodSeconds: 5,
     ...(pullSecrets.length > 0 && { imagePullSecrets: [...new Set(pullSecrets)].map((name) => ({ name })) }),
     containers: [...initContainers, main].map(complete),

@@ -5,6 +5,8 @@
 
 import * as z from "zod";
 import { seek, skippedRange } from "../../../api/jetjob/kafka.ts";
+import type { StartFromCopy } from "../../../api/jetjob/start-from-copy.ts";
+import { importedCopySchema } from "../../../hazelcast/imported-copy.ts";
 import { restartRiskSchema, stateShapeSchema } from "../../../hazelcast/state-shape.ts";
 import { isPlainObject } from "../../../lib/hash.ts";
 import { memoizeParser } from "../../../lib/memoize-parser.ts";
@@ -133,6 +135,15 @@ const rolloutFields = z.object({
   /** The attempts of the helpers. Each is the epoch of the write that began it, so none is used twice. */
   preparation: z.int(),
   copy: z.int().optional(),
+  /** The helper that imports the state of `imported`, or that loads its maps afterwards. */
+  import: z
+    .object({
+      task: z.enum(["import", "load"]),
+      attempt: z.int(),
+      /** Set once it has finished, to the members that took the entries. */
+      members: z.array(z.string()).optional(),
+    })
+    .optional(),
   /** The request for the cluster's lock. */
   lock: z.object({ token: z.string(), since: z.string() }).optional(),
   /** The vertices that had state in a copy. A window has state only while it is open, so a later check may miss it. */
@@ -206,6 +217,30 @@ const seekSchema = z.discriminatedUnion("result", [
   seekRequest.extend({ result: z.enum(["Failed", "Superseded"]) }),
 ]);
 
+/** It is kept beside the rollout, which every edit drops, so that the copy is chosen once. */
+const importedSchema = z.object({
+  /** The hash that uses the request up, and its token. */
+  startFrom: z.string(),
+  token: z.string(),
+  source: z.custom<StartFromCopy>(isPlainObject),
+  /** The exported snapshot that gets the job's state. */
+  snapshot: z.string(),
+  /** The copy that the first successful helper has chosen. All later ones read the same. */
+  copy: importedCopySchema.optional(),
+  /** `Begun` is recorded before a helper can write to a map. `Left` means that a job may run although that load never ended. */
+  maps: z.enum(["Begun", "Loaded", "Left"]).optional(),
+  failure: z
+    .object({
+      message: z.string(),
+      at: z.string(),
+      count: z.int().min(1),
+      isTransient: z.boolean(),
+      /** An edit of the spec ends the back-off. */
+      generation: z.int().optional(),
+    })
+    .optional(),
+});
+
 const historyEntrySchema = z.object({
   id: z.string(),
   revision: revisionSchema.omit({ vertices: true, shape: true, packages: true }),
@@ -260,7 +295,9 @@ export const ledgerSchema = z.object({
     .optional(),
   /** The hashes of the last values of `spec.startFrom` that were applied. */
   usedStartFrom: z.array(z.string()).optional(),
-  /** The one among them that is only assumed to have been applied. The user is asked about it. */
+  /** The last `spec.startFrom.copy` that a rollout has begun. */
+  imported: importedSchema.optional(),
+  /** The value in `usedStartFrom` that is only assumed to have been applied. The user is asked about it. */
   doubtfulStartFrom: z.string().optional(),
   /** The exported snapshots that belong to the JetJob, oldest first. A discarded one may be incomplete. */
   copies: z.array(z.object({ name: z.string(), at: z.string(), discarded: z.literal(true).optional() })).optional(),
@@ -299,6 +336,7 @@ export type Rollout = z.output<typeof rolloutSchema>;
 export type RolloutFields = z.output<typeof rolloutFields>;
 export type RolloutFailure = z.output<typeof rolloutFailureSchema>;
 export type CopiedState = z.output<typeof copiedSchema>;
+export type Imported = z.output<typeof importedSchema>;
 export type SeekRecord = z.output<typeof seekSchema>;
 export type Start = z.output<typeof startSchema>;
 

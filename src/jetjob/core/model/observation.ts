@@ -2,6 +2,7 @@ import type { BlockedBy } from "../../../api/common/shared-status-schemas.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { HelperTask } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import type { SinkRetry, SnapshotDelay } from "../../../hazelcast/blocked-jobs.ts";
+import type { ImportedCopy } from "../../../hazelcast/imported-copy.ts";
 import type { JobFlow } from "../../../hazelcast/job-flow.ts";
 import type { KafkaReport } from "../../../hazelcast/kafka/kafka-records.ts";
 import type { RestartRisk, StateShape } from "../../../hazelcast/state-shape.ts";
@@ -21,6 +22,8 @@ export interface JobObservation {
   /** Undefined if the JetCluster does not exist. */
   readonly cluster: ClusterFacts | undefined;
   readonly engine: EngineFacts;
+  /** Set while a rollout needs the volume of `spec.startFrom.copy.cluster`, and cannot have it. */
+  readonly sourceVolume?: SourceVolume | undefined;
   /** The item counts of the ledger's job, if it is running. Only the status uses them. */
   readonly flow?: FlowFacts | undefined;
   /** The helper Jobs. They are read before `engine`, so the report of a helper that has succeeded is never missed. */
@@ -30,6 +33,9 @@ export interface JobObservation {
   /** The writes and engine commands that were rejected on their last attempt. */
   readonly rejectedRequests: readonly { readonly object: string; readonly message: string }[];
 }
+
+/** `InUse` means that the source has an archive pod, and `Wanted` that this pod does not start. */
+export type SourceVolume = "NoCluster" | "NotAllowed" | "NoVolume" | "InUse" | "Wanted";
 
 /** `Pending` means that sampling has only just begun. */
 export type FlowFacts = JobFlow | "Pending" | "Unavailable";
@@ -43,6 +49,8 @@ interface Refusal {
 
 export interface ClusterFacts extends ClusterForJobs {
   readonly allowsJetJobs: boolean;
+  /** The UID of the JetCluster. */
+  readonly uid?: string | undefined;
   /** When the older of the JetCluster and its archive PVC was created. Absent if a copy was restored into it. */
   readonly emptyAt?: Millis | undefined;
   readonly refusesUploads?: boolean;
@@ -105,6 +113,7 @@ export interface KnownEngine {
   /** The reports of the rollout's current helpers. Like `snapshots`, they may be omitted unless an effect follows. */
   readonly preparation: Preparation | undefined;
   readonly copy: CopyProgress | undefined;
+  readonly imported?: { readonly members: readonly string[]; readonly copy: ImportedCopy } | undefined;
   /** The vertices with state in the snapshot that `snapshotToCheck` names. */
   readonly statefulVertices: readonly string[];
   /** Set if that snapshot lacks entries, so that its vertices are unknown. Without a rollout, it is about the suspended job's. */
@@ -174,7 +183,7 @@ export interface Preparation {
 
 type CopyProgress = { readonly kind: "Connected" } | { readonly kind: "Copied"; readonly snapshotId: number };
 
-/** A Kubernetes Job that prepares a revision, copies a snapshot or forces a suspension. */
+/** A Kubernetes Job that prepares a revision, copies a snapshot, forces a suspension or reads a copy. */
 export interface HelperFacts {
   readonly name: string;
   readonly uid: string;

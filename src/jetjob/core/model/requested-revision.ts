@@ -5,6 +5,7 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { StartFrom } from "../../../api/jetjob/start-from.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import type { JobLedger, Start } from "../ledger/ledger.ts";
+import { importedSnapshotName } from "./imported-state.ts";
 import { type Program, programHash, programOf } from "./program.ts";
 
 export interface RequestedRevision {
@@ -21,20 +22,22 @@ export interface RequestedRevision {
   readonly differs: boolean;
 }
 
-export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger): RequestedRevision {
+export function requestedRevision(jetJob: JetJob, ledger: JobLedger): RequestedRevision {
+  const { spec, metadata } = jetJob;
   const program = programOf(spec);
   const hash = programHash(program);
   const given = spec.startFrom && startFromIdentity(spec.startFrom);
   const startFrom = given !== undefined && !ledger.usedStartFrom?.includes(given) ? given : undefined;
   // Ledgers store this hash, so a field that is not set must not change it.
   const acceptances = [withoutDroppedRow(metadata.annotations?.[annotation.accept]), ...(spec.acceptFindings ?? [])];
-  const request = contentHash([hash, startFrom, spec.upgrade, ...acceptances]);
+  const imported = startFrom === undefined ? undefined : importedSnapshotName(jetJob);
+  const request = contentHash([hash, startFrom, spec.upgrade, ...acceptances, ...(imported ? [imported] : [])]);
   const current = (ledger.job ?? ledger.saved)?.revision;
   const isSameProgram = hash === current?.hash;
   const restarts = current !== undefined && predatesRestart(ledger, current.number);
   const restartsWithoutState = restarts && current.takesSnapshots === false;
   const keepsState = isSameProgram ? !restartsWithoutState : spec.upgrade.mode === "KeepState";
-  const snapshot = startFrom === undefined ? undefined : spec.startFrom?.snapshot;
+  const snapshot = startFrom === undefined ? undefined : (imported ?? spec.startFrom?.snapshot);
   const withoutSnapshot: Start = startFrom === undefined && keepsState ? { kind: "Current" } : { kind: "Empty" };
   return {
     program,
@@ -49,6 +52,8 @@ export function requestedRevision({ spec, metadata }: JetJob, ledger: JobLedger)
 
 /** Returns the hash by which a value counts as used. Ledgers store it, so it must never change for an existing form. */
 export function startFromIdentity(startFrom: StartFrom): string {
+  // A renamed Secret or an added map must not replace the state with the source's newest copy.
+  if (startFrom.copy) return contentHash({ copy: true, token: startFrom.token });
   return contentHash(startFrom);
 }
 

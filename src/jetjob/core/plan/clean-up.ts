@@ -2,6 +2,7 @@
 
 import type { Millis } from "../../../lib/millis.ts";
 import { type JobLedger, nextLedger, requestedCopy } from "../ledger/ledger.ts";
+import { isImportedSnapshot } from "../model/imported-state.ts";
 import type { JobContext } from "../model/job-context.ts";
 import type { HelperFacts, JobObservation } from "../model/observation.ts";
 import { predatesRestart, requestedRevision } from "../model/requested-revision.ts";
@@ -25,7 +26,13 @@ export function deleteUnusedHelper(
   const logged = [history[0], history.find(({ revision }) => revision.number === rejected?.revision)];
   const keepsLog = ({ attempt, lingers }: HelperFacts) =>
     !lingers && logged.some((job) => job?.preparation === attempt);
-  const used: readonly (number | undefined)[] = [rollout?.preparation, rollout?.copy, requestedCopy(ledger)?.attempt];
+  const importing = rollout?.import?.members ? undefined : rollout?.import?.attempt;
+  const used: readonly (number | undefined)[] = [
+    rollout?.preparation,
+    rollout?.copy,
+    importing,
+    requestedCopy(ledger)?.attempt,
+  ];
   const mayBeHanging = !engine.known || engine.jobs.some(({ status }) => status === "COMPLETING");
   const isNeeded = (helper: HelperFacts) =>
     helper.task === "force"
@@ -41,7 +48,7 @@ export function deleteUnusedCopy(context: JobContext): JobStep | undefined {
   const { ledger, jetJob, helpers } = context;
   const { copies = [], rollout } = ledger;
   // A pod that is still terminating could write to a copy after its deletion.
-  if (helpers.some(({ task }) => task === "copy")) return undefined;
+  if (helpers.some(({ task }) => task === "copy" || task === "import")) return undefined;
   const { start } = requestedRevision(jetJob, ledger);
   const starts = [start, rollout?.start].map((one) => (one?.kind === "Snapshot" ? one.name : undefined));
   const unused = copies.find((copy) => copy.discarded || (!starts.includes(copy.name) && hasExpired(context, copy)));
@@ -62,10 +69,10 @@ function hasExpired(context: JobContext, copy: NonNullable<JobLedger["copies"]>[
 
 /**
  * The copy from before the last successful upgrade is kept, however many revisions have failed since. So is the copy of
- * the last failed one, until the next rollout needs its room in the members' memory.
+ * the last failed one, until the next rollout needs its room in the members' memory. An imported snapshot is still in its backup.
  */
 function keptCopies({ jetJob, ledger: { job, rollout, copies = [] } }: JobContext) {
-  const complete = copies.filter(({ discarded }) => !discarded);
+  const complete = copies.filter(({ name, discarded }) => !discarded && !isImportedSnapshot(jetJob, name));
   const beforeJob = complete.findLast(
     ({ name }) => (revisionOfCopy(jetJob.metadata.name, name) ?? 0) <= (job?.revision.number ?? 0),
   );

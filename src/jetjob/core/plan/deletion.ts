@@ -26,7 +26,7 @@ export function planDeletion(observation: JobObservation, ledger: JobLedger): Jo
   const ownership = observation.ledger.kind === "ledger" && recordDeletionPolicy({ ...observation, ledger }, policy);
   if (ownership && !isForcedOut) return ownership;
   const release = act({ kind: "RemoveFinalizer" }, "removing the finalizer");
-  if (needsNoCluster) return ledger.retainedIn === undefined || isLeft ? release : releaseRetained(observation);
+  if (needsNoCluster) return isLeft ? release : releaseUnused(observation, ledger, release);
   if (policy === "Retain" && observation.ledger.kind === "foreign") return release;
   const blocker = clusterAvailable(observation);
   if (blocker)
@@ -40,6 +40,23 @@ export function planDeletion(observation: JobObservation, ledger: JobLedger): Jo
     deleteUnusedHelper(context, {}) ??
     deleteCopy(context) ??
     act({ kind: "RemoveFinalizer", removesStamp: true }, "removing the stamp and the finalizer")
+  );
+}
+
+function releaseUnused(observation: JobObservation, ledger: JobLedger, release: JobStep): JobStep {
+  if (ledger.retainedIn !== undefined) return releaseRetained(observation);
+  return deleteUnusedImport(observation, ledger) ?? release;
+}
+
+/** A JetJob that has submitted nothing does not wait for its cluster, but frees the memory of its import if it can. */
+function deleteUnusedImport(observation: JobObservation, ledger: JobLedger): JobStep | undefined {
+  const context = jobContext(observation, ledger);
+  const name = ledger.imported?.snapshot;
+  if (!context || name === undefined || hasUsedCluster(ledger) || clusterAvailable(context)) return undefined;
+  if (context.active || context.rejectedRequests.length > 0 || !context.engine.snapshots?.includes(name))
+    return undefined;
+  return (
+    deleteUnusedHelper(context, {}) ?? act({ kind: "DeleteSnapshot", name }, `deleting the imported snapshot ${name}`)
   );
 }
 
@@ -68,7 +85,7 @@ function cancelOwnJob(context: JobContext): JobStep | undefined {
 }
 
 function deleteCopy({ ledger, engine, helpers, cluster, jetJob }: JobContext): JobStep | undefined {
-  const copying = helpers.find(({ task, succeeded }) => task === "copy" && !succeeded);
+  const copying = helpers.find(({ task, succeeded }) => (task === "copy" || task === "import") && !succeeded);
   if (copying) return awaitCopyPodTermination(copying);
   const carriedOver = cluster.awaitingResubmission.filter(({ name }) => name === jobNameOf(jetJob));
   const copies = [...(ledger.copies ?? []), ...carriedOver].map((copy) => copy.name);

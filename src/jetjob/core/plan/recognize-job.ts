@@ -4,6 +4,7 @@ import { isSnapshotCopyOf, jobNameOf } from "../../../api/jetjob/labels-annotati
 import { labelOfSnapshot } from "../../../api/jetjob/snapshot-request.ts";
 import type { JobStamp } from "../ledger/job-stamp.ts";
 import { hasUsedCluster, type JobLedger, knowsJob, type TooNew } from "../ledger/ledger.ts";
+import { isImportedSnapshot } from "../model/imported-state.ts";
 import type { JobContext } from "../model/job-context.ts";
 import { requestedRevision } from "../model/requested-revision.ts";
 import { withDoubtfulStartFrom } from "./checks/start-from-is-new.ts";
@@ -75,7 +76,8 @@ function withStamp(context: JobContext, stamp: JobStamp): JobLedger {
 /** The JetJob deletes its copies in the end, so it takes over none that another JetJob or a user has named. */
 function mergedCopies({ ledger, jetJob }: JobContext, { copies = [] }: JobStamp): JobLedger["copies"] {
   const stamped = copies.filter(
-    ({ name }) => name === jobNameOf(jetJob) || isSnapshotCopyOf(jetJob.metadata.name, name),
+    ({ name }) =>
+      name === jobNameOf(jetJob) || isSnapshotCopyOf(jetJob.metadata.name, name) || isImportedSnapshot(jetJob, name),
   );
   return [...(ledger.copies ?? []).filter(({ name }) => !stamped.some((copy) => copy.name === name)), ...stamped];
 }

@@ -23,6 +23,7 @@ import { stallWarnings } from "./kafka-stalls.ts";
 import { jobPhase } from "./phase.ts";
 import { lastingWarnings, lossWarnings } from "./program-warnings.ts";
 import { skippedRecords, skipWarnings } from "./skipped-records.ts";
+import { startFromStatus } from "./start-from-status.ts";
 
 /** Builds the status from the observation and the planned step. It does not change while nothing happens. */
 export function buildJobStatus(observation: JobObservation, step: JobStep): JetJobStatus {
@@ -55,6 +56,7 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     ...describeWarnings(job, lastSnapshot),
     ...(kafkaRetention && { kafkaRetention }),
     ...(skipped.length > 0 && { skipped }),
+    ...startFromStatus(jetJob, ledger),
     ...describeSeek(observation, ledger),
     ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),
@@ -103,12 +105,14 @@ function describeLedger({
   namedSnapshots = [],
   usedStartFrom = [],
   rollout,
+  imported,
 }: JobLedger): JetJobStatus {
   const current = job ?? history[0];
   const unfinished = rollout?.step === "Copying" && rollout.copy !== undefined ? copies.at(-1) : undefined;
+  const unread = imported?.copy ? undefined : imported?.snapshot;
   const snapshotCopies = [
     ...namedSnapshots,
-    ...copies.filter((copy) => !copy.discarded && copy !== unfinished).map(({ name }) => name),
+    ...copies.filter((copy) => !copy.discarded && copy !== unfinished && copy.name !== unread).map(({ name }) => name),
   ];
   const packages = job?.revision.packages
     ?.slice(0, statusLimit.jobs)

@@ -8,7 +8,7 @@ import {
 } from "@aws-sdk/client-s3";
 import { clusterHost } from "../../../cluster/cluster.ts";
 import { nodePlans } from "../../../cluster/paths.ts";
-import { startObjectStore, storeCredentials } from "../../../integration/archive/object-store.ts";
+import { readerCredentials, startObjectStore, storeCredentials } from "../../../integration/archive/object-store.ts";
 import type { TestedCluster } from "../members/jet-clusters.ts";
 
 const Bucket = "backups";
@@ -51,9 +51,13 @@ export async function startBucket() {
   };
 }
 
-/** Creates the Secret `store` with valid credentials and the Secret `wrong` with invalid ones. */
+/** Creates the Secret `store` with valid credentials, `reader` with read-only ones, and `wrong` with invalid ones. */
 export async function createSecrets({ kubectl }: TestedCluster): Promise<void> {
-  const secrets = { store: storeCredentials, wrong: { accessKeyId: "x", secretAccessKey: "y" } };
+  const secrets = {
+    store: storeCredentials,
+    reader: readerCredentials,
+    wrong: { accessKeyId: "x", secretAccessKey: "y" },
+  };
   for (const [name, { accessKeyId, secretAccessKey }] of Object.entries(secrets)) {
     const literals = [`AWS_ACCESS_KEY_ID=${accessKeyId}`, `AWS_SECRET_ACCESS_KEY=${secretAccessKey}`];
     await kubectl("delete", "secret", name, "--ignore-not-found");

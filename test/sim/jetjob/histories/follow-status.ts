@@ -1,5 +1,6 @@
-/** Runs the commands that the status prints. The user decides nothing else, except to correct a broken program or to give up a volume. */
+/** Runs the commands that the status prints. The user decides nothing else, except to correct a broken program, to clear a map or to give up a volume. */
 
+import { clearLookup } from "../imports.ts";
 import { behaviorOf, canBePrepared, mainClassOf, mayFailToStart, programSpec, requestedProgram } from "../programs.ts";
 import type { User } from "./user.ts";
 
@@ -22,6 +23,14 @@ export function followStatus(user: User): boolean {
   const { jetJob } = user;
   const [blocker] = jetJob?.status?.blockedBy ?? [];
   if (!jetJob || !blocker || jetJob.status?.observedGeneration !== jetJob.metadata.generation) return false;
+  if (blocker.check === "CopyUnavailable" && blocker.observed.includes("has other entries")) {
+    user.world.base.note("person clears the map, and ends the back-off with an edit");
+    clearLookup(user.world.base);
+    user.patchObject("JetJob", {
+      upgrade: { progressDeadlineSeconds: jetJob.spec.upgrade.progressDeadlineSeconds + 1 },
+    });
+    return true;
+  }
   const program = requestedProgram(jetJob.spec);
   // A refusal ends in a rollback if no job is running, and the advice is then to correct the program.
   const wasRefused = blocker.check === "RolledBack" && behaviorOf(program) === "renamed";

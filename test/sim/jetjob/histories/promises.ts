@@ -11,6 +11,7 @@ import type { Commit } from "../../model/api-server.ts";
 import { type Deployment, emptyState, type JobState } from "../../model/deployment.ts";
 import { completeState, exportedSnapshotMapName } from "../../model/maps.ts";
 import { outcomeOf } from "../convergence.ts";
+import { isImported } from "../imports.ts";
 import { behaviorOf, mainClassOf, requestedProgram } from "../programs.ts";
 import { jobName, type User } from "./user.ts";
 
@@ -132,7 +133,10 @@ export class Promises {
     if (!this.#named.includes(program))
       return `${program} produces output, but the JetJob has named only ${this.#named}`;
     const last = this.#last;
-    const isAsked = this.#isKeepingAccepted || user.jetJob.spec.startFrom?.snapshot === initialSnapshot;
+    const isAsked =
+      this.#isKeepingAccepted ||
+      user.jetJob.spec.startFrom?.snapshot === initialSnapshot ||
+      isImported(initialSnapshot);
     if (!last || last.isNamed || isAsked || from.position === 0) return undefined;
     // The name of a JAR's program is its argument.
     const identify = user.language === "jar" ? String : mainClassOf;

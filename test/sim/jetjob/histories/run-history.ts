@@ -9,12 +9,15 @@ import { JobWorld, type JobWorldOptions } from "../job-world.ts";
 import type { Language } from "../programs.ts";
 import { followStatus } from "./follow-status.ts";
 import { Promises } from "./promises.ts";
+import { randomPromotion } from "./promotions.ts";
 import { applyAgain, randomSteps, type Step } from "./steps.ts";
 import { jobName, User } from "./user.ts";
 
 export interface History {
   readonly seed: number;
   readonly steps: readonly Step[];
+  /** Replaces the first step, which applies the usual manifests. */
+  readonly first?: Step;
   readonly language?: Language;
   /** The interval at which a GitOps tool applies the manifests. */
   readonly gitOpsSeconds?: number | undefined;
@@ -30,7 +33,10 @@ export function randomHistory(seed: number): History {
   const random = createRandom(seed * 104_729 + 7);
   const language = random.pick(["jar", "jar", "sql"] as const);
   const gitOpsSeconds = random.chance(0.3) ? random.between(20, 300) : undefined;
-  return { seed, language, gitOpsSeconds, hasFrequentBackups: random.chance(0.2), steps: randomSteps(random) };
+  const hasFrequentBackups = random.chance(0.2);
+  const steps = randomSteps(random);
+  if (random.chance(0.3)) steps.splice(random.between(0, steps.length), 0, ...randomPromotion(random));
+  return { seed, language, gitOpsSeconds, hasFrequentBackups, steps };
 }
 
 export async function runHistory(history: History, mutation: Mutation = {}): Promise<JobWorld> {
@@ -42,7 +48,7 @@ export async function runHistory(history: History, mutation: Mutation = {}): Pro
   base.cronJobController.followsDefaultSchedule = history.hasFrequentBackups ?? false;
   base.startOperator();
   if (history.gitOpsSeconds) user.startGitOps(history.gitOpsSeconds * 1_000);
-  for (const { message, act, seconds } of [applyAgain, ...history.steps]) {
+  for (const { message, act, seconds } of [history.first ?? applyAgain, ...history.steps]) {
     if (base.violation) return world;
     base.note(`person ${message}`);
     act(user);

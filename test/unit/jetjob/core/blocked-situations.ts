@@ -45,6 +45,14 @@ export const blockedSituations: Record<JobBlockReason, readonly [JobObservation,
   ClusterStopped: [edit(stable, { cluster: unavailable("Stopped"), engine: { jobs: [] } }), "orders"],
   ClusterUnavailable: [edit(stable, { observation: { engine: { known: false, reason: "timeout" } } }), "timeout"],
   CopyFailed: [settle(copying, { helperFailure: "out of heap" }), "out of heap"],
+  CopyUnavailable: [
+    settle(stable, {
+      spec: { startFrom: { token: "1", copy: { cluster: "staging", original: "Gone" } } },
+      observation: { sourceVolume: "NotAllowed" },
+    }),
+    "staging",
+    "spec.jobs.allowJetJobs",
+  ],
   Copying: [copying, "fraud.r2"],
   EngineUpgradePending: [edit(edited, { cluster: { pendingVersion: "5.8.0" } }), "5.7.0", "5.8.0"],
   FindingNotAccepted: [

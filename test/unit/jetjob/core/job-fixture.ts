@@ -92,6 +92,13 @@ export const snapshot = (id: number) => ({
   stats: { startedAt: start, endedAt: start + 50, bytes: 100 },
 });
 
+/** What the pod finds in the copy of `spec.startFrom.copy`. */
+export const foundCopy = {
+  ...{ id: "backup-7-0123456789abcdef", digest: "d".repeat(64), clusterUid: "staging" },
+  ...{ copiedAt: "2026-01-01T11:50:05.000Z", snapshotAt: "2026-01-01T11:50:00.000Z" },
+  ...{ wasRunning: true, hasJournals: false, maps: [] },
+};
+
 export const canceled = { status: "FAILED", wasCanceled: true, details: undefined } as const;
 export const failed = (error: string) => ({ status: "SUSPENDED", error });
 export const deleted = { deletionTimestamp: new Date(start - 5_000).toISOString(), finalizers: [jobFinalizer] };

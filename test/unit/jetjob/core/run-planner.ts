@@ -6,7 +6,7 @@ import { readJobLedger } from "../../../../src/jetjob/core/ledger/ledger.ts";
 import type { JobObservation } from "../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../src/jetjob/core/plan/plan.ts";
 import type { JobEffect } from "../../../../src/jetjob/core/plan/step/step.ts";
-import { type Change, canceled, edit, ledgerOf, nextStep, runningJob, snapshot } from "./job-fixture.ts";
+import { type Change, canceled, edit, foundCopy, ledgerOf, nextStep, runningJob, snapshot } from "./job-fixture.ts";
 
 /** Takes one step. It returns undefined if nothing happens without the user. */
 export function advance(observation: JobObservation): JobObservation | undefined {
@@ -22,6 +22,7 @@ export function advance(observation: JobObservation): JobObservation | undefined
   const engine = {
     ...(written.rollout?.preparation !== before?.preparation && { preparation: undefined }),
     ...(written.rollout?.step !== "Copying" && { copy: undefined }),
+    imported: undefined,
   };
   return edit(after, { engine, observation: { ledger: readJobLedger(JSON.stringify(written)) } });
 }
@@ -70,6 +71,9 @@ function endWait(observation: JobObservation, check: JobBlockReason): Change | u
   const { engine, jetJob } = observation;
   const rollout = observation.ledger.kind === "ledger" ? ledgerOf(observation).rollout : undefined;
   if (!engine.known || !rollout) return undefined;
+  const isImporting = rollout.import && !rollout.import.members && engine.preparation;
+  if (isImporting && (check === "Preparing" || check === "Copying")) return finishImport(observation);
+  if (check === "Copying" && rollout.step !== "Copying") return undefined;
   switch (check) {
     case "Preparing": {
       const jobId = jetJob.spec.sql ? undefined : `job-${rollout.preparation}`;
@@ -95,6 +99,14 @@ function endWait(observation: JobObservation, check: JobBlockReason): Change | u
     default:
       return undefined;
   }
+}
+
+function finishImport(observation: JobObservation): Change {
+  const { engine, cluster } = observation;
+  const { snapshot: name = "", source } = ledgerOf(observation).imported ?? {};
+  const maps = (source?.maps ?? []).map((map) => ({ name: map.name, entries: 5 }));
+  const snapshots = [...new Set([...((engine.known && engine.snapshots) || []), name])];
+  return { engine: { snapshots, imported: { members: cluster?.members ?? [], copy: { ...foundCopy, maps } } } };
 }
 
 /** Returns every observation from the given one until the planner is done or waits for the user. */

@@ -35,5 +35,9 @@ export const secretOf = (task: TaskInput): string | undefined =>
  */
 export function keysVolumes(tasks: readonly TaskInput[]): V1Volume[] {
   const secretName = tasks.map(secretOf).find(Boolean);
-  return secretName ? [{ name: keysMount.name, secret: { secretName, defaultMode: 0o440, optional: true } }] : [];
+  return secretName ? [keysVolume(secretName)] : [];
+}
+
+export function keysVolume(secretName: string): V1Volume {
+  return { name: keysMount.name, secret: { secretName, defaultMode: 0o440, optional: true } };
 }

@@ -12,11 +12,13 @@ import {
   withoutSessionGaps,
 } from "../../../../hazelcast/state-shape.ts";
 import type { Revision } from "../../ledger/ledger.ts";
+import { importOfRollout } from "../../model/imported-state.ts";
 import { type RolloutContext, returnsToStableRevision, snapshotToCheck } from "../../model/job-context.ts";
 import type { Preparation } from "../../model/observation.ts";
 import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
 import { acceptRisk, forceUpgrade, patchSpec, startWithoutState } from "../step/kubectl-commands.ts";
 import type { JobBlocker } from "../step/step.ts";
+import { copyFitsRevision } from "./copy-fits-revision.ts";
 import { snapshotsComplete, snapshotUndamaged, startSnapshotComplete } from "./snapshots-complete.ts";
 
 /** A rollback is not checked, because the stable revision wrote the state that it starts from. */
@@ -30,7 +32,7 @@ export function stateFitsRevision(context: RolloutContext, preparation: Preparat
     (old && snapshotUndamaged(context, old)) ??
     everyVertexIsKept(context, preparation) ??
     generatedNamesAreStable(context, preparation) ??
-    shapeIsKept(context, preparation) ??
+    (importOfRollout(context.ledger) ? copyFitsRevision : shapeIsKept)(context, preparation) ??
     sqlStateIsAccepted(context, preparation) ??
     (old && snapshotsComplete(context, old))
   );
@@ -246,8 +248,9 @@ function sqlStateIsAccepted(context: RolloutContext, { sqlState = [] }: Preparat
 }
 
 /** Returns the revision that wrote the state, if it is known. */
-function previousRevision({ ledger: { job, saved, stable }, rollout }: RolloutContext): Revision | undefined {
-  if (rollout.start.kind !== "Current") return undefined;
+function previousRevision({ ledger, rollout }: RolloutContext): Revision | undefined {
+  const { job, saved, stable } = ledger;
+  if (rollout.start.kind !== "Current") return importOfRollout(ledger)?.copy?.writer;
   return job && !job.verified && stable ? stable : (job ?? saved)?.revision;
 }
 

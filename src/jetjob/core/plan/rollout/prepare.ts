@@ -15,10 +15,20 @@ import { succeedsSameProgram, succeedsSameSettings } from "../checks/same-progra
 import { droppedStages, stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { uploadLimit } from "../checks/upload-fits.ts";
 import { isDeletedProgram } from "../inherited-state.ts";
-import { act, type EffectStep, inProgress, type JobStep, record, waitFor, warning } from "../step/step.ts";
+import {
+  act,
+  type EffectStep,
+  inProgress,
+  type JobStep,
+  record,
+  waitFor,
+  waitsForUser,
+  warning,
+} from "../step/step.ts";
 import { awaitLateSnapshot, endHangingJob, isHanging } from "../stop-job.ts";
 import { dropOutdatedRollout } from "./begin.ts";
 import { describeFailure, unmanagedJobs, uploadRefusal } from "./describe-failure.ts";
+import { importState } from "./import-copy.ts";
 import { acquireLock, releaseLock } from "./lock.ts";
 import { pinnedProgram, unpinRevertedRollback, warnOfOverwrittenJar } from "./pinned-jar.ts";
 import { beginStandbyPreparation } from "./standby-preparation.ts";
@@ -27,10 +37,20 @@ import { atStep, helperDeadlineMillis, newFailure, nextAttempt, retryTime, rollB
 export function prepare(context: RolloutContext): JobStep {
   const outdated = rollBackStateOnly(context) ?? dropOutdatedRollout(context) ?? unpinRevertedRollback(context);
   if (outdated) return outdated;
-  const preparation = unusedPreparation(context);
-  const step = preparation ? proceedIfReady(context, preparation) : runPreparation(context);
+  const step = prepareAndImport(context);
   const waitsForLock = step.kind === "wait" && step.for.check === "WaitingForLock";
   return (step.kind === "wait" && !waitsForLock && releaseLock(context)) || step;
+}
+
+/** The two pods work at the same time. An effect of either comes first, and then what needs the user. */
+function prepareAndImport(context: RolloutContext): JobStep {
+  const importing = importState(context);
+  if (importing?.kind === "effect")
+    return context.cluster.hasOperatorImage ? importing : awaitOperatorImage("the pod that reads the copy");
+  const preparation = unusedPreparation(context);
+  if (preparation) return importing ?? proceedIfReady(context, preparation);
+  const preparing = runPreparation(context);
+  return preparing.kind === "wait" && importing && waitsForUser(importing) ? importing : preparing;
 }
 
 /** A rollback to a deleted program cancels the failed job, which makes the copy the state again, and submits nothing. */

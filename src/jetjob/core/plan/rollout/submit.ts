@@ -9,6 +9,7 @@ import { nextLedger, type RolloutFailure, type Start, type Submission } from "..
 import { availableMillisSince, type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
 import { startSnapshotExists } from "../checks/state-fits-revision.ts";
 import { act, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
+import { loadMaps } from "./import-copy.ts";
 import { acquireLock } from "./lock.ts";
 import { unusedPreparation } from "./prepare.ts";
 import { backToPreparing, newFailure, rollBack } from "./transitions.ts";
@@ -31,7 +32,7 @@ export function submit(context: RolloutContext): JobStep {
   if (!preparation || startSnapshotExists(context)) {
     return record(context, backToPreparing(context), "the revision must be prepared again");
   }
-  const waiting = acquireLock(context);
+  const waiting = acquireLock(context) ?? loadMaps(context);
   if (waiting) return waiting;
   // A rejected submission would use up the preparation.
   if (engine.isNameTaken) {

@@ -49,7 +49,7 @@ export function atCanceling(context: RolloutContext, copied: CopiedState, change
 
 /** Returns to the first step. It releases the lock, and gives up a copy of a job that still exists. */
 export function backToPreparing(context: RolloutContext, change: Partial<RolloutFields> = {}): Partial<JobLedger> {
-  const rollout = atStep(context, "Preparing", { lock: undefined, copy: undefined, ...change });
+  const rollout = atStep(context, "Preparing", { lock: undefined, copy: undefined, import: undefined, ...change });
   return { rollout, copies: withoutUnfinishedCopy(context) };
 }
 
@@ -80,7 +80,7 @@ function transientDeadline(context: RolloutContext, reason: RolloutFailure["reas
 const firstRetryMillis: Millis = 30_000;
 const maxRetryMillis: Millis = 600_000;
 
-export function retryTime({ at, count }: RolloutFailure): Millis {
+export function retryTime({ at, count }: Pick<RolloutFailure, "at" | "count">): Millis {
   return Date.parse(at) + exponentialDelay(firstRetryMillis, count - 1, maxRetryMillis);
 }
 
@@ -123,8 +123,12 @@ export function rollBack(
 }
 
 /** Rolls back if no job is running, because waiting for a fix would then pause the output. */
-export function rollBackIfIdle(context: RolloutContext, cause: string): EffectStep | undefined {
+export function rollBackIfIdle(
+  context: RolloutContext,
+  cause: string,
+  change: Partial<JobLedger> = {},
+): EffectStep | undefined {
   const { saved, stable } = context.ledger;
   if (!saved || isDeletedProgram(context, stable)) return undefined;
-  return rollBack(context, { kind: "Current" }, cause);
+  return rollBack(context, { kind: "Current" }, cause, change);
 }

@@ -2,7 +2,7 @@
 
 import { type Obstacle, type Remedy, withNote, withRemedies } from "../../../../api/common/obstacle.ts";
 import { type JobBlockReason, type JobEventReason, jobBlockReasons } from "../../../../api/reasons/job-reasons.ts";
-import type { CopyTask, ForceTask, PrepareTask, UploadLimit } from "../../desired/helper-inputs.ts";
+import type { HelperRequest, UploadLimit } from "../../desired/helper-inputs.ts";
 import { type JobLedger, nextLedger, type Submission } from "../../ledger/ledger.ts";
 import type { Preparation } from "../../model/observation.ts";
 
@@ -16,7 +16,7 @@ export type JobEffect =
   | { readonly kind: "DeleteHelper"; readonly name: string; readonly uid: string; readonly attempt: number | undefined }
   | { readonly kind: "Suspend" | "Cancel"; readonly jobId: string }
   /** The next three effects write their ledger first. */
-  | { readonly kind: "CreateHelper"; readonly task: PrepareTask | CopyTask | ForceTask; readonly ledger?: JobLedger }
+  | { readonly kind: "CreateHelper"; readonly task: HelperRequest; readonly ledger?: JobLedger }
   | { readonly kind: "SuspendForcefully"; readonly jobId: string; readonly ledger?: JobLedger }
   | { readonly kind: "Resume"; readonly jobId: string; readonly ledger?: JobLedger }
   /**

@@ -45,6 +45,15 @@ test.each(["fraud", "Fraud Scores"])("finds the job of a JetJob with spec.jobNam
   expect(task).toMatchObject({ name: "Fraud Scores", target: "fraud.backup-3-3333333333333333" });
 });
 
+test("restores each of several maps, and names those that a failure leaves out", async () => {
+  const maps = ["--map=a", "--map=b", "--map=c"];
+  expect(await restore(succeeds, ...maps)).toMatchObject({ code: 0, printed: naming("into a", "into b", "into c") });
+  expect(await restore(ends(3, "has 5 entries"), ...maps)).toMatchObject({
+    code: 1,
+    errors: naming('"a" was not changed', "not restored either: b, c"),
+  });
+});
+
 test("needs --as for a job whose name cannot name a snapshot", async () => {
   expect(await restore(succeeds, "--job=ä")).toMatchObject({ code: 2, errors: naming("--as"), job: undefined });
 });
@@ -192,6 +201,7 @@ test.each([
   "--replace",
   "--bucket-of=-",
   "--map=a --job=b",
+  "--map=a --map=b --as=c",
   "--job=a --replace",
   "--map=a --as=__jet.records",
   "--map=a --suspend-jobs",
