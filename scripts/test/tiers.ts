@@ -32,7 +32,7 @@ export const fullOnlyFiles = [
   // This waits for two retries of a minute. The integration file archive/encryption has a short case.
   ...paths("e2e", ["archive/encryption"]),
   // These take clusters through rolling updates and a new CA. controller/certificates has the short cases.
-  ...paths("e2e", ["network/tls", "network/tls-change"]),
+  ...paths("e2e", ["network/client-gate", "network/tls", "network/tls-change"]),
   // These compile Flux's apply code, which takes minutes. api/examples has the short cases.
   ...paths("integration", ["cli/flux"]),
   ...paths("e2e", ["install/flux"]),

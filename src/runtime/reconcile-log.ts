@@ -4,7 +4,7 @@ import type { PlannedStep } from "./planned-step.ts";
 
 /** What a reconcile reports about its progress. */
 export interface ReconcileLog {
-  skipped(cause: `${string}Deleted` | "CacheStale"): void;
+  skipped(cause: `${string}Deleted` | "CacheStale" | "NoCertificate"): void;
   planned(step: PlannedStep): void;
   /** Reports that the effect was executed. This is logged immediately, at the info level. */
   effectExecuted(effect: string, description: string): void;

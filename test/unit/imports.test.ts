@@ -108,6 +108,7 @@ test.each(["kube", "runtime"])("%s knows none of the operator's own kinds", (par
 /** Whatever else both kinds need belongs in `runtime/`, `api/common/`, `hazelcast/` or `lib/`. */
 const clusterModulesForJetJobs = [
   "jetcluster/controller/operator-settings.ts",
+  "jetcluster/controller/tls/operator-credentials.ts",
   "jetcluster/controller/watch-jet-jobs.ts",
   "jetcluster/core/desired/archive/read-copy-for-jet-job.ts",
   "jetcluster/core/desired/desired-state-inputs.ts",

@@ -42,6 +42,8 @@ function parseTlsReport(blob: Buffer): TlsReport | undefined {
     secretExpiresAt: named("tlsSecretExpiry")[0]?.value || undefined,
     secretProblem: secretProblems[(named("tlsSecretProblem")[0]?.value ?? 0) - 1],
     plainClients: named("tlsPlainClient").map(({ subject }) => subject),
-    refusals: named("tlsRefusals").reduce((sum, { value }) => sum + value, 0),
+    refusals: named("tlsRefusals")
+      .filter(({ subject }) => subject !== "Closed")
+      .reduce((sum, { value }) => sum + value, 0),
   };
 }

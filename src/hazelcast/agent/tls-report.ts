@@ -14,6 +14,6 @@ export interface TlsReport {
   readonly secretProblem?: SecretProblem | undefined;
   /** The IP addresses of clients without TLS. A member lists only the first twenty. */
   readonly plainClients: readonly string[];
-  /** The number of connections that the member has refused since its start. */
+  /** The number of connections that the member has refused since its start, without the planned refusals of a stop or a restore. */
   readonly refusals: number;
 }

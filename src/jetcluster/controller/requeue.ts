@@ -12,6 +12,7 @@ import type { PerClusterState } from "./per-cluster-state.ts";
 import { mapRestoreToBegin } from "./restore/begin-map-restore.ts";
 import { computeResyncInterval } from "./resync-interval.ts";
 import { idlePollMillis, progressRequeueMillis } from "./timing.ts";
+import { areReportsAwaited } from "./tls/report-schedule.ts";
 
 interface FinishedReconcile {
   readonly state: PerClusterState;
@@ -42,6 +43,7 @@ export function computeRequeue(
   }
   if (isJobListUnconfirmed(finished) || areJetJobsLoading(observation) || mapRestoreToBegin(state, observation))
     return { requeueAfterMillis: progressRequeueMillis };
+  if (areReportsAwaited(observation.tls?.record, observation.now)) return { requeueAfterMillis: progressRequeueMillis };
   const dueInMillis = Math.min(
     millisUntilWindow(finished),
     millisUntilSettled(observation),

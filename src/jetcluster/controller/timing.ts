@@ -191,6 +191,9 @@ export const tlsTiming = {
   idleMillis: 300_000,
   /** The same while the settings change. Members collect their metrics at this interval. */
   changeMillis: 5_000,
+  /** The same while Ready or a save waits for the reports, for a limited time after the change. */
+  awaitedMillis: 1_000,
+  awaitedForMillis: 30_000,
   /** A cluster that is reconciled anyway may have a pod that waits for a deleted Secret. Failed writes are repeated as often. */
   secretCheckMillis: 30_000,
   /** How long all requests for Secrets may delay one reconcile. */

@@ -122,7 +122,7 @@ const metricDefinitions: readonly MetricDefinition[] = [
   ),
   defineMetric(
     "member_tls_refusals",
-    "Connections that each member has refused since it started, read every five minutes. Needs TLS.",
+    "Connections that each member has refused since it started, except for a stop or a restore, read every five minutes. Needs TLS.",
     (c) => [...(c.tlsReports ?? [])].map(([member, { refusals }]) => [{ member }, refusals]),
     ["member"],
   ),

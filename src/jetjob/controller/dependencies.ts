@@ -33,6 +33,8 @@ export interface JobControllerDependencies {
   readonly engine: JobEngineClients;
   /** The simulation has none, because it does not model items. */
   readonly sampleFlow?: FlowSampler;
+  /** Whether the operator has its certificate for a cluster with TLS. Assumed if this is absent. */
+  readonly hasCertificate?: (clusterKey: string) => boolean;
   readonly events: Pick<EventRecorder, "record">;
   readonly settings: OperatorSettings;
   readonly isLeader: () => boolean;

@@ -26,7 +26,7 @@ import { observe } from "./observe/observer.ts";
 import type { Depth } from "./observe/read-engine-facts.ts";
 import { createJobState, type JobState, newestJetJob, rememberPatch } from "./per-job-state.ts";
 import { expectsEffect, pollsWithoutLock, requeueMillis } from "./requeue.ts";
-import { idleMillis, rejectedRetryMillis, waitingMillis } from "./timing.ts";
+import { certificateWaitMillis, idleMillis, rejectedRetryMillis, waitingMillis } from "./timing.ts";
 
 /**
  * Creates the reconcile function of JetJobs. One reconcile observes the job, plans a step, executes its effect
@@ -36,6 +36,7 @@ export function createJobReconciler(deps: JobControllerDependencies): Reconcile 
   const states = new Map<string, JobState>();
   const lister = createClusterJobLister(deps);
   const polling = new Set<string>();
+  const awaitsCertificate = createCertificateWait(deps);
   const forget = (key: string, { clusterKey }: JobState) => {
     const [namespace, cluster] = splitKey(clusterKey);
     states.delete(key);
@@ -58,6 +59,10 @@ export function createJobReconciler(deps: JobControllerDependencies): Reconcile 
       log.skipped("JobDeleted");
       return {};
     }
+    if (awaitsCertificate(namespace, cached.spec.cluster)) {
+      log.skipped("NoCertificate");
+      return { requeueAfterMillis: waitingMillis };
+    }
     const state = states.get(key) ?? createJobState(deps, cached, objectKey(namespace, cached.spec.cluster));
     states.set(key, state);
     const found = newestJetJob(state, cached);
@@ -66,6 +71,17 @@ export function createJobReconciler(deps: JobControllerDependencies): Reconcile 
       reconcile(deps, { lister, polling }, { found, state, signal, log }),
     );
   });
+}
+
+/** A new operator gets a cluster's certificate in its first reconcile of that cluster. A query before that would fail. */
+function createCertificateWait({ caches, clock, hasCertificate }: JobControllerDependencies) {
+  let firstAt: number | undefined;
+  return (namespace: string, cluster: string): boolean => {
+    firstAt ??= clock.monotonic();
+    if (clock.monotonic() - firstAt >= certificateWaitMillis) return false;
+    const hasTls = caches.jetClusters.get(namespace, cluster)?.status?.tls !== undefined;
+    return hasTls && hasCertificate?.(objectKey(namespace, cluster)) === false;
+  };
 }
 
 /** What the reconciles of all JetJobs share. */

@@ -6,6 +6,7 @@ import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import { createEngineRest } from "../../engine/rest/client.ts";
 import { knownJobs } from "../../hazelcast/job-status.ts";
 import { settingsFrom } from "../../jetcluster/controller/operator-settings.ts";
+import { hasOperatorCertificate } from "../../jetcluster/controller/tls/operator-credentials.ts";
 import { systemClock } from "../../kube/clock.ts";
 import { splitKey } from "../../kube/resource-types.ts";
 import type { ControllerContext, ControllerDefinition, ManagedController } from "../../runtime/manager.ts";
@@ -38,6 +39,7 @@ function create(context: ControllerContext): ManagedController {
         () => systemClock.monotonic(),
         (error) => logger.error("sampling the items of a job failed", { error }),
       ),
+      hasCertificate: hasOperatorCertificate,
       events,
       isLeader,
       logger,

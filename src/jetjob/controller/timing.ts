@@ -47,6 +47,9 @@ export const ownWriteMillis = 10_000;
 /** The events of a helper are read only after it has been pending for this long. A Job gets its pod within a second. */
 export const explainAfterMillis = { Job: 4_000, Pod: 15_000 };
 
+/** How long after its start the operator may lack a cluster's certificate before the JetJobs report that they cannot connect. */
+export const certificateWaitMillis = 30_000;
+
 /** The samples of a job's item counts. */
 export const flowTiming = {
   /** Slightly less than the time between two reconciles of an idle JetJob, so that each of them takes a sample. */

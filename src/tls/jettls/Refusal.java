@@ -16,6 +16,8 @@ public final class Refusal extends SSLException {
         EXPIRED("Expired"),
         UNKNOWN_IDENTITY("UnknownIdentity"),
         MEMBER_PROTOCOL("MemberProtocol"),
+        /** A planned refusal of a client that is admitted at other times. */
+        CLOSED("Closed"),
         TIMEOUT("Timeout"),
         OVERLOAD("Overload");
 

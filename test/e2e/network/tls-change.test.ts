@@ -7,15 +7,7 @@ import { connectionTarget } from "../support/jobs/job-cluster.ts";
 import { jetJobClusterSpec, uploadVersionedJar, versionedSpec } from "../support/jobs/versioned-job.ts";
 import { newestEngine as version } from "../support/members/engines.ts";
 import { testedCluster } from "../support/members/jet-clusters.ts";
-import {
-  expectExact,
-  printOnFailure,
-  secretsOf,
-  stock,
-  tlsReader,
-  waitForTls,
-  withPromptFiles,
-} from "../support/members/tls.ts";
+import { expectExact, printOnFailure, secretsOf, stock, tlsReader, waitForTls } from "../support/members/tls.ts";
 import { operatorFor } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 
@@ -66,7 +58,7 @@ test("requires TLS once that client is gone", async () => {
 
 test("loses TLS again without a stop, and keeps no Secret", async () => {
   await apply({ tls: { mode: "Disabled" } });
-  await withPromptFiles(cluster, () => cluster.waitFor("the end of TLS", ({ status }) => !status?.tls));
+  await cluster.waitFor("the end of TLS", ({ status }) => !status?.tls);
   expect((await cluster.ready(3)).status?.clusterId).toBe(clusterId);
   expect(await secretsOf(cluster)).toEqual([]);
   plain = await plainReader();

@@ -55,7 +55,7 @@ function startOperator(name: string, lease = "jet-operator", overrides: Partial<
     log: { info() {} },
     configMaps: { get: () => cached as never },
     rootKey: createRootKeySource(client, { namespace: "jet-operator", name: lease }),
-    credentials: { set() {} },
+    credentials: { set() {}, expectMembers() {} },
     readReport: () => Promise.reject(new Error("no member runs")),
     testsNetwork: false,
     elapsed: () => elapsed,
@@ -129,6 +129,19 @@ test("a user's Secret with a client's name is reported and kept, and holds up no
   expect(await reconcile({ tls: { mode: "Disabled" } })).toBeUndefined();
   expect((await kubectl("get", "secrets", "-o=name")).match(/taken-.*/g)).toEqual(["taken-client-web-tls"]);
   expect((await find<V1Secret>("secret", "taken-client-web-tls"))?.data).toEqual({ password: btoa("p") });
+});
+
+test("a user's ConfigMap with the record's name is reported, and the Secrets are issued only once", async () => {
+  await kubectl("create", "configmap", "foreign-tls", "--from-literal=own=data");
+  const reconcile = startOperator("foreign");
+  expect((await reconcile())?.problem).toContain("belongs to something else");
+  const before = await versions();
+  await reconcile();
+  expect(await versions()).toBe(before);
+  const { serialNumber } = await certificateIn("foreign-member-tls");
+  await kubectl("delete", "configmap", "foreign-tls");
+  expect(Object.keys((await reconcile())?.record?.secrets ?? {})).toHaveLength(3);
+  expect((await certificateIn("foreign-member-tls")).serialNumber).toBe(serialNumber);
 });
 
 test("an outage of Secrets is reported, and the record and its certificates stay in use", async () => {

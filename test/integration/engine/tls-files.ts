@@ -22,6 +22,8 @@ export interface MemberSettings {
   readonly plainClients: boolean;
   /** The names for `clientUri`. */
   readonly clients: readonly string[];
+  readonly gate?: string;
+  readonly gated?: string;
 }
 
 const ecKey = ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"];
@@ -99,9 +101,9 @@ export class TlsDirectory implements Disposable {
   }
 
   /** Returns the new generation. */
-  writeSettings({ authorities, mode, plainClients, clients }: MemberSettings): number {
+  writeSettings({ authorities, clients, ...others }: MemberSettings): number {
     const generation = ++this.#generation;
-    const properties = { generation, mode, plainClients, member: memberUri, clients: clients.map(clientUri).join(" ") };
+    const properties = { generation, ...others, member: memberUri, clients: clients.map(clientUri).join(" ") };
     const lines = Object.entries(properties).map((entry) => `${entry.join("=")}\n`);
     this.write({ ...caFile(authorities), "tls.properties": lines.join("") });
     return generation;

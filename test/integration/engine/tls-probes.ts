@@ -43,14 +43,24 @@ const request = requester(podOrLoopbackAddresses(), {
   receivedBytes: 16 * 1024 * 1024,
 });
 
-/** Returns values such as `tlsMode` and `tlsRefusals PlainText`, or none if the member does not answer. */
-export async function readTlsMetrics(member: TestMember, tls: ConnectionOptions): Promise<Record<string, number>> {
+type Session = Parameters<Parameters<typeof request>[2]>[0];
+
+async function withSession<T>(member: TestMember, tls: ConnectionOptions, use: (session: Session) => Promise<T>) {
   await using tunnel = createServer((plain) => pipeline(plain, dial(member, tls), plain, () => undefined));
   await once(tunnel.listen(0, "127.0.0.1"), "listening");
   const address = { host: "127.0.0.1", port: (tunnel.address() as AddressInfo).port };
-  const answer = await request({ address, clusterName }, AbortSignal.timeout(20_000), (session) =>
-    session.request(newestMetrics(session.peer.memberUuid)),
-  );
+  return await request({ address, clusterName }, AbortSignal.timeout(20_000), use);
+}
+
+export async function readClusterId(member: TestMember, tls: ConnectionOptions): Promise<string> {
+  const answer = await withSession(member, tls, async ({ peer }) => peer.clusterId);
+  if (!answer.known) throw new Error(`the member did not tell its cluster's ID: ${JSON.stringify(answer)}`);
+  return answer.value;
+}
+
+/** Returns values such as `tlsMode` and `tlsRefusals PlainText`, or none if the member does not answer. */
+export async function readTlsMetrics(member: TestMember, tls: ConnectionOptions): Promise<Record<string, number>> {
+  const answer = await withSession(member, tls, (session) => session.request(newestMetrics(session.peer.memberUuid)));
   const measured = answer.known && answer.value ? readMetricsBlob(answer.value.blob, metricNames) : [];
   return Object.fromEntries(measured.map(({ metric, subject, value }) => [`${metric} ${subject}`.trim(), value]));
 }

@@ -1,6 +1,6 @@
 /** Real members that require TLS. tls-changes.test.ts has the slow cases, and test/java/jettls the byte stream. */
 
-import { X509Certificate } from "node:crypto";
+import { randomUUID, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -25,7 +25,7 @@ import {
   TlsDirectory,
   tlsJarPath,
 } from "./tls-files.ts";
-import { ask, auditLines, dial, exchange, get, readTlsMetrics, startTlsClient } from "./tls-probes.ts";
+import { ask, auditLines, dial, exchange, get, readClusterId, readTlsMetrics, startTlsClient } from "./tls-probes.ts";
 
 const soon = <T>(probe: () => Promise<T> | T) => expect.poll(probe, { timeout: 30_000, interval: 250 });
 const ok = "HTTP/1.1 200";
@@ -131,6 +131,22 @@ describe.each(enginesToTest())("on %s", (version) => {
     );
   });
 
+  test("a gate admits its callers only to the cluster that it names", async () => {
+    const web = await identify(clientUri("web"));
+    const setGate = async (gate: string) => {
+      files.writeSettings({ ...settings, gate, gated: clientUri("web") });
+      await soon(() => member.log().join("\n")).toContain(`the gate is ${gate}`);
+    };
+    const open = dial(member, web);
+    expect(await exchange(open, get("rest/cluster"))).toBe(ok);
+    await setGate(randomUUID());
+    await soon(() => open.closed).toBe(true);
+    expect(await ask(member, get("rest/cluster"), web)).toBe("closed");
+    await setGate(await readClusterId(member, operator));
+    expect(await ask(member, get("rest/cluster"), web)).toBe(ok);
+    expect(auditLines(member)).toContainEqual(expect.stringContaining("event=refused reason=Closed"));
+  });
+
   test("a renewal closes nothing, and a removed client loses its connection and its session", async () => {
     const web = await identify(clientUri("web"));
     const [removed, kept] = [dial(member, web), dial(member, operator)];
@@ -148,9 +164,9 @@ describe.each(enginesToTest())("on %s", (version) => {
     expect(await ask(member, get("rest/cluster"), { ...web, session })).toBe("closed");
     expect(await exchange(kept, get("rest/cluster"))).toBe(ok);
     kept.destroy();
-    expect(auditLines(member).filter((line) => line.startsWith("event=ended"))).toEqual([
-      expect.stringContaining(`reason=UnknownIdentity identity="${clientUri("web")}"`),
-    ]);
+    expect(
+      auditLines(member).filter((line) => line.startsWith("event=ended") && !line.includes("reason=Closed")),
+    ).toEqual([expect.stringContaining(`reason=UnknownIdentity identity="${clientUri("web")}"`)]);
   });
 
   test("the user's certificate serves everyone but the operator, and the user's CA admits only listed names", async () => {
@@ -196,4 +212,14 @@ describe.each(enginesToTest())("on %s", (version) => {
     writeFileSync(join(own.path, "META-INF/services/com.hazelcast.instance.impl.NodeExtension"), "other.Extension\n");
     await expect(start(agentOption, own.agentOption)).rejects.toThrow(/TLS cannot start: .*other.Extension/);
   });
+
+  test.each(["-Dhz.advanced-network.enabled=true", "-Dhazelcast.internal.tpc.enabled=true"])(
+    "a member with %s does not start, because it would open ports without TLS",
+    async (option) => {
+      const javaOptions = [...(await fastStartOptions(version)), files.writePair(memberPair).agentOption, option];
+      await expect(startCluster({ version, size: 1, network: "127.0.2", javaOptions })).rejects.toThrow(
+        "TLS cannot start: advanced-network and tpc",
+      );
+    },
+  );
 });

@@ -97,7 +97,7 @@ export const kubernetesReasons = {
   TlsChanging: {
     resolution: "Transient",
     meaning: "The members are [moving to new TLS settings](tls.md#changing-a-running-cluster).",
-    advice: "Wait. Each step takes a minute or two, and needs a report from every running member.",
+    advice: "Wait. Each step normally takes ten seconds, and needs a report from every running member.",
   },
   TlsUnsupported: {
     resolution: "RefusedEdit",

@@ -18,6 +18,7 @@ import { tlsSecret } from "../../core/desired/tls/tls-secret.ts";
 import { type ClusterContext, clusterContext } from "../../core/model/cluster-context.ts";
 import { clientAccess } from "../../core/model/membership/when-clients-may-connect.ts";
 import type { Observation } from "../../core/model/observation.ts";
+import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { belongsTo } from "../../core/model/pods/belongs-to-jetcluster.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
 import {
@@ -35,14 +36,16 @@ import { readTlsRecord, type TlsRecord } from "../../core/model/tls/tls-record.t
 import { areUserAuthoritiesChanging } from "../../core/model/tls/user-authorities.ts";
 import { ledgerReadable, notPaused } from "../../core/plan/checks/preconditions.ts";
 import { type FileRefreshState, refreshMountedFiles } from "../apply/refresh-mounted-files.ts";
+import type { TerminationState } from "../loss/instruct-deleted-members.ts";
 import type { MemberPortState } from "../network/test-member-port.ts";
 import { tlsTiming } from "../timing.ts";
 import { type Authority, openAuthority } from "./certificate-authority.ts";
 import type { OperatorCredentials } from "./operator-credentials.ts";
+import { areReportsAwaited } from "./report-schedule.ts";
 import type { RootKeySource } from "./root-key.ts";
 import { deleteSecret, hasSecret, putRecord, putSecret, type TlsWriter } from "./write-tls-objects.ts";
 
-export interface TlsState extends MemberPortState, FileRefreshState {
+export interface TlsState extends MemberPortState, FileRefreshState, Pick<TerminationState, "lastPods"> {
   readonly expectations: Expectations;
   tls?: Memory | undefined;
 }
@@ -60,6 +63,8 @@ interface Memory {
   /** By pod UID and the start of its container. */
   reports: ReadonlyMap<string, { readonly report: TlsReport | undefined; readonly readAt: number }>;
   quietSince?: number | undefined;
+  /** The Secrets as they were issued while the record could not be written. Each pass would issue them again otherwise. */
+  unrecorded?: TlsRecord["secrets"] | undefined;
   secretsCheckedAt: number;
   dueAt: number;
 }
@@ -82,7 +87,7 @@ export interface TlsDependencies {
   readonly rootKey: RootKeySource;
   /** The simulation replaces it, because keys take too long to generate. */
   readonly openAuthority?: typeof openAuthority;
-  readonly credentials: Pick<OperatorCredentials, "set">;
+  readonly credentials: Pick<OperatorCredentials, "set" | "expectMembers">;
   readonly readReport: TlsReportReader;
   /** If false, the network test counts as ended without a result. */
   readonly testsNetwork: boolean;
@@ -139,6 +144,14 @@ async function prepare(deps: TlsDependencies, state: TlsState, cached: Members):
     deps.credentials.set(state, { secureContext, servername: serverName(cluster) });
     memory.access = { scope, authority, trusted: known.join(""), issuedAt: now };
   });
+  deps.credentials.expectMembers(state, addressesWithTls(state, cached));
+}
+
+/** The member of a pod that was deleted with force may still run. It is told to leave, and looked for before a restore. */
+function addressesWithTls({ lastPods }: TlsState, cached: Members): string[] {
+  const pods = [...(lastPods?.pods ?? []), ...cached.pods].filter(({ hasTls }) => hasTls);
+  const recorded = cached.statefulSet?.hasTls ? (observedLedger(cached)?.memberPods ?? []) : [];
+  return [...pods, ...recorded].flatMap(({ address }) => address ?? []);
 }
 
 interface Pass {
@@ -163,13 +176,19 @@ async function synchronize(pass: Pass): Promise<TlsFacts | undefined> {
     network: deps.testsNetwork ? state.memberPortTest?.verdict : "Inconclusive",
     hasClientPolicy: state.memberPortTest?.hasClientPolicy,
   });
-  const next = await updateSecrets(pass, authority, { ...before, record: settings });
+  // The kubelet updates none of a member's TLS files while its Secret is missing.
+  if (record && settings.generation !== record.generation && !memory.unrecorded && memory.secretProblem === undefined)
+    memory.secretsCheckedAt = Number.NEGATIVE_INFINITY;
+  const secrets = memory.unrecorded ?? settings.secrets;
+  const next = await updateSecrets(pass, authority, { ...before, record: { ...settings, secrets } });
+  memory.unrecorded = next.secrets;
   const isFinished = !needsTlsFiles(context) && Object.keys(next.secrets).length === 0;
   const problem = await problemOf(`the ConfigMap ${childNames(context.cluster.metadata.name).tlsConfig}`, async () => {
     const written = await putRecord(writer, isFinished ? undefined : next, configMap);
     if (written) state.expectations.expect(written);
   });
   if (problem !== undefined) return { ...before, problem };
+  memory.unrecorded = undefined;
   if (isFinished) return undefined;
   await refreshSettings(pass, { ...before, record: next });
   return { ...before, record: next, problem: memory.secretProblem };
@@ -200,10 +219,14 @@ function isSettled(context: ClusterContext, tls: TlsFacts): boolean {
   return isApplied && tls.problem === undefined && ![...tls.reports.values()].some(({ rejectsFiles }) => rejectsFiles);
 }
 
-/** A save would count the connection as a client's, so the last reports stand during a stop. */
+/** A save would count the connection as a client's, so the last reports stand once it may begin. */
 async function readReports({ deps, memory, context, writer }: Pass, record: TlsRecord | undefined) {
   const { ledger, membersByPodUid, cluster } = context;
-  const isSaving = ledger?.operation?.kind === "Stop" && clientAccess(ledger) === "closed";
+  const isSaving =
+    ledger?.operation?.kind === "Stop" &&
+    ledger.operation.step !== "SuspendingJobs" &&
+    clientAccess(ledger) === "closed";
+  const changeMillis = areReportsAwaited(record, context.now) ? tlsTiming.awaitedMillis : tlsTiming.changeMillis;
   const read = async ({ name, uid, startedAt, address: host }: ClusterContext["pods"][number]) => {
     const id = `${uid} ${startedAt}`;
     const last = memory.reports.get(id);
@@ -211,7 +234,7 @@ async function readReports({ deps, memory, context, writer }: Pass, record: TlsR
       record?.stage === targetStage(cluster.spec, record) &&
       last?.report?.generation === record.generation &&
       !last.report.rejectsFiles;
-    const isFresh = last && deps.elapsed() - last.readAt < (isFinal ? tlsTiming.idleMillis : tlsTiming.changeMillis);
+    const isFresh = last && deps.elapsed() - last.readAt < (isFinal ? tlsTiming.idleMillis : changeMillis);
     if (isSaving || isFresh) return { name, id, entry: last };
     if (host === undefined || !membersByPodUid.get(uid)?.known) return { name, id, entry: undefined };
     const readAt = deps.elapsed();

@@ -33,6 +33,10 @@ final class Admission {
         return peer == null ? "" : peer.identity;
     }
 
+    boolean isGated(Settings settings) {
+        return !isMember && !equals(LOOPBACK) && settings.gated.contains(peer == null ? Settings.PLAIN : peer.identity);
+    }
+
     void check(Settings settings) throws Refusal {
         if (peer != null) {
             settings.trust.confirm(peer);

@@ -144,12 +144,12 @@ final class Gate implements Filter {
 
     private void admit(Admission granted) throws Refusal {
         Settings checked = gates.files.settings();
-        granted.check(checked);
+        gates.check(granted, checked);
         admission = granted;
         gates.admit(this);
         // A review that began meanwhile may have missed this connection.
         if (!checked.equals(gates.files.settings())) {
-            granted.check(gates.files.settings());
+            gates.check(granted, gates.files.settings());
         }
         isOpen = true;
         scheduler.wakeWriter();

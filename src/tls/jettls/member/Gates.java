@@ -26,6 +26,7 @@ final class Gates {
 
     final MemberFiles files;
     final AuditLog audit;
+    final ClientGate clientGate = new ClientGate();
     final boolean admitsLoopback = !"false".equals(System.getProperty("jetoperator.tls.plainLoopback"));
 
     private final Map<Stage, WaitingRoom> rooms = new EnumMap<>(Stage.class);
@@ -79,6 +80,11 @@ final class Gates {
         gate.drop(Reason.OVERLOAD, "too many connections wait for admission");
     }
 
+    void check(Admission admission, Settings settings) throws Refusal {
+        admission.check(settings);
+        clientGate.check(admission, settings);
+    }
+
     void admit(Gate gate) throws Refusal {
         boolean isAnonymous = gate.admission().isAnonymous() && !gate.link.isDialed();
         synchronized (this) {
@@ -120,12 +126,13 @@ final class Gates {
     /** Only one thread may call this. */
     void enforceSettings() {
         Settings settings = files.settings();
+        clientGate.rememberMatch(settings);
         if (settings.equals(enforced)) {
             return;
         }
         for (Gate gate : admitted) {
             try {
-                gate.admission().check(settings);
+                check(gate.admission(), settings);
             } catch (Refusal refusal) {
                 gate.link.reset(refusal.getMessage());
                 forget(gate);

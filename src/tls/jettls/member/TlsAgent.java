@@ -16,6 +16,7 @@ import java.security.GeneralSecurityException;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import jetagent.engine.MemberInternals;
 import jetagent.engine.MemberMetrics;
 import jetagent.engine.Transport;
 import jetagent.patching.ClassPatch;
@@ -112,6 +113,7 @@ public final class TlsAgent {
             if (gates == null) {
                 throw exit("the engine has started without the patched class");
             }
+            gates.clientGate.follow(MemberInternals.engineOf(member).getClusterService()::getClusterId);
             MemberMetrics.register(member, root -> TlsMetrics.provide(gates, root));
         }
     }

@@ -63,7 +63,7 @@ final class Upkeep implements Runnable {
         String state =
                 "TLS settings of generation " + settings.generation + " are in effect: the mode is " + settings.mode
                         + ", plain clients are " + (settings.admitsPlainClients ? "admitted" : "refused")
-                        + ", and the certificate expires at "
+                        + ", the gate is " + settings.gate + ", and the certificate expires at "
                         + gates.files.expiry() + ".";
         UserCertificate user = gates.files.user();
         if (user.inUse != null) {

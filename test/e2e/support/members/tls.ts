@@ -22,7 +22,7 @@ export async function withPromptFiles<T>({ kubectl, name }: TestedCluster, wait:
 export function waitForTls(cluster: TestedCluster, reason: string): Promise<JetCluster> {
   const holds = (now: JetCluster) =>
     now.status?.observedGeneration === now.metadata.generation && condition(now, "TlsInEffect")?.reason === reason;
-  return withPromptFiles(cluster, () => cluster.waitFor(reason, holds));
+  return cluster.waitFor(reason, holds);
 }
 
 export const memberLogs = ({ kubectl, name }: TestedCluster) =>

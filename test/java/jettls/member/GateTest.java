@@ -18,6 +18,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.UUID;
+import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import jetagent.common.Fields;
 import jettls.Filter;
@@ -38,6 +40,10 @@ class GateTest {
     private static final String PROBE = "GET /hazelcast/health/ready HTTP/1.1\r\nHost: member\r\nAccept: */*\r\n\r\n";
     private static final String REPLACEMENT = "GET /hazelcast/health/ready HTTP/1.0\r\n\r\n";
     private static final String SHUTDOWN = "POST /hazelcast/rest/management/cluster/clusterShutdown HTTP/1.1\r\n\r\n";
+
+    private static final String HELPER = "jet://shop/orders/helper";
+    private static final UUID FIRST = new UUID(1, 1);
+    private static final UUID SECOND = new UUID(2, 2);
 
     private static final int HEAP_BYTES = 64 << 20;
 
@@ -72,6 +78,71 @@ class GateTest {
                 assertEquals(expected.contains(protocol) ? protocol + " and more" : "", passed, "seed " + seed);
             }
         }
+    }
+
+    @Test
+    void aClosedGateRefusesAndEndsOnlyTheGatedCallers() throws Exception {
+        String[] settings = {"clients=" + HELPER, "gated=plain " + CLIENT, "gate=Open"};
+        configure(settings);
+        List<FakeLink> links = Stream.of("10.0.0.2", "10.0.0.3", "10.0.0.4", "10.0.0.5")
+                .map(FakeLink::new)
+                .toList();
+        assertEquals("CP2", sendPlain(0, links.get(0), "CP2"));
+        assertEquals("CP2", sendTls(0, links.get(1), AUTHORITY.issue(CLIENT), "CP2"));
+        assertEquals("CP2", sendTls(0, links.get(2), AUTHORITY.issue(HELPER), "CP2"));
+        assertEquals("HZC", sendTls(0, links.get(3), AUTHORITY.issue(MEMBER), "HZC"));
+
+        settings[2] = "gate=Closed";
+        configure(settings);
+        assertClosed(2, links);
+        assertFalse(admits(CLIENT));
+        assertEquals("", sendPlain(0, new FakeLink("10.0.0.2"), "CP2"));
+        assertEquals(2, gates.audit.refusals(Reason.CLOSED));
+        assertTrue(admits(HELPER) && admits(MEMBER));
+        assertEquals("CP2", sendPlain(0, new FakeLink("127.0.0.1", "127.0.0.1"), "CP2"));
+        assertEquals(REPLACEMENT, sendPlain(0, new FakeLink("10.0.0.2"), PROBE));
+        assertFalse(admits(CLIENT + "-unlisted"));
+        assertEquals(1, gates.audit.refusals(Reason.UNKNOWN_IDENTITY));
+    }
+
+    @Test
+    void onlyTheNamedClusterAdmitsGatedCallers() throws Exception {
+        configure("gated=" + CLIENT, "gate=" + FIRST);
+        assertFalse(admits(CLIENT));
+        gates.clientGate.follow(() -> SECOND);
+        assertFalse(admits(CLIENT));
+        gates.clientGate.follow(() -> FIRST);
+        assertTrue(admits(CLIENT));
+        assertEquals("", sendPlain(0, new FakeLink("10.0.0.2"), "CP2"));
+        assertEquals(1, gates.audit.refusals(Reason.PLAIN_TEXT));
+    }
+
+    @Test
+    void aMemberOfTheNamedClusterStaysOpenThroughAMergeUntilAnotherIsNamed() throws Exception {
+        gates.clientGate.follow(() -> FIRST);
+        configure("gated=" + CLIENT, "gate=" + FIRST);
+        gates.clientGate.follow(() -> null);
+        FakeLink link = new FakeLink("10.0.0.2");
+        assertEquals("CP2", sendTls(0, link, AUTHORITY.issue(CLIENT), "CP2"));
+        gates.clientGate.follow(() -> SECOND);
+        configure("gated=" + CLIENT, "gate=" + FIRST, "generation=2");
+        configure("gated=" + CLIENT, "gate=" + SECOND);
+        assertFalse(link.isClosed);
+        configure("gated=" + CLIENT, "gate=" + UUID.randomUUID());
+        assertTrue(link.isClosed);
+    }
+
+    @Test
+    void aGateThatCannotBeReadKeepsThePreviousOne() throws Exception {
+        configure("gated=" + CLIENT, "gate=Closed");
+        configure("gated=" + CLIENT, "gate=null");
+        assertFalse(admits(CLIENT));
+        assertTrue(gates.files.problem().contains("Open, Closed or the ID of a cluster is accepted"));
+    }
+
+    private boolean admits(String identity) throws Exception {
+        return sendTls(0, new FakeLink("10.0.0.2"), AUTHORITY.issue(identity), "CP2")
+                .equals("CP2");
     }
 
     @Test

@@ -4,12 +4,14 @@ import { createJobReconciler } from "../../../../src/jetjob/controller/reconcile
 import type { JobObservation } from "../../../../src/jetjob/core/model/observation.ts";
 import { inProgress } from "../../../../src/jetjob/core/plan/step/step.ts";
 import { TransportError } from "../../../../src/kube/errors.ts";
+import { observe } from "../../jetcluster/core/observation-fixture.ts";
 import { created } from "../core/job-fixture.ts";
 
+const tlsCluster = { ...observe({}).cluster, status: { tls: { stage: "Required" } } };
 const failedMount = { metadata: {}, type: "Warning", reason: "FailedMount", message: "no such ConfigMap" };
 
 /** A JetJob whose helper pod has been pending for three minutes. */
-function withPendingHelper() {
+function withPendingHelper(hasCertificate?: () => boolean) {
   let { now } = created;
   const helper = {
     metadata: { name: "fraud-prepare-1", uid: "job", creationTimestamp: new Date(now - 180_000).toISOString() },
@@ -23,13 +25,17 @@ function withPendingHelper() {
     client,
     plan,
     caches: {
-      jetJobs: { get: () => created.jetJob },
-      jetClusters: empty,
+      jetJobs: { get: () => created.jetJob, byIndex: () => [] },
+      jetClusters: { get: () => hasCertificate && tlsCluster },
+      statefulSets: empty,
+      persistentVolumeClaims: empty,
       configMaps: empty,
       jobs: { byIndex: () => [helper] },
       pods: { ownedBy: () => [pod] },
     },
     engine: {},
+    hasCertificate,
+    settings: {},
     events: { record: () => {} },
     logger: {
       child: (bound: object) => ({ debug: (text: string, fields: object) => debug({ text, ...bound, ...fields }) }),
@@ -43,7 +49,7 @@ function withPendingHelper() {
       await reconcile("shop/fraud", new AbortController().signal);
     return plan.mock.lastCall?.[0].helpers[0]?.failure;
   };
-  return { client, pod, debug, runFor };
+  return { client, pod, debug, plan, runFor };
 }
 
 describe("the events of a pending helper", () => {
@@ -84,4 +90,24 @@ test("logs each reconcile at the debug level, with its step, its blocker and the
       requeueAfterMillis: 1_000,
     },
   ]);
+});
+
+describe("in a cluster with TLS, a new operator leaves a JetJob alone", () => {
+  test("until it has the cluster's certificate", async () => {
+    let hasCertificate = false;
+    const { plan, runFor } = withPendingHelper(() => hasCertificate);
+    await runFor(2);
+    expect(plan).not.toHaveBeenCalled();
+    hasCertificate = true;
+    await runFor(1);
+    expect(plan).toHaveBeenCalled();
+  });
+
+  test("for at most 30 seconds", async () => {
+    const { plan, runFor } = withPendingHelper(() => false);
+    await runFor(30);
+    expect(plan).not.toHaveBeenCalled();
+    await runFor(1);
+    expect(plan).toHaveBeenCalled();
+  });
 });

@@ -2,7 +2,7 @@ import type { V1ConfigMap } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { TlsStage } from "../../../../api/jetcluster/tls-status.ts";
-import { holders, identity } from "../../model/tls/certificate-holders.ts";
+import { identity } from "../../model/tls/certificate-holders.ts";
 import { type TlsRecord, tlsRecordKey, trustedAuthorities, writeTlsRecord } from "../../model/tls/tls-record.ts";
 import { childMetadata } from "../labels-annotations-and-owner.ts";
 
@@ -33,16 +33,22 @@ const agentModes: Record<TlsStage, string> = {
   Required: "Require",
 };
 
-/** The other side is src/tls/jettls/member/Settings.java. */
+/**
+ * The other side is src/tls/jettls/member/Settings.java. Older agents know no gate, so a closed one also takes its callers
+ * out of the other keys.
+ */
 function memberSettings(cluster: JetCluster, record: TlsRecord): string {
-  const admitted = holders(cluster, { clients: record.shutsClientsOut ? [] : record.clients });
-  const clients = admitted.flatMap(({ kind, uri }) => (kind === "member" ? [] : uri));
+  const { shutsClientsOut, onlyClusterId } = record;
+  const named = record.clients.map((name) => identity(cluster, `client/${name}`));
+  const plainClients = record.stage !== "Required";
+  const gate = shutsClientsOut ? "Closed" : onlyClusterId;
   const settings = {
     generation: record.generation,
     mode: agentModes[record.stage],
-    plainClients: record.stage !== "Required",
+    plainClients: plainClients && !shutsClientsOut,
     member: identity(cluster, "member"),
-    clients: [identity(cluster, "operator"), ...clients].join(" "),
+    clients: [identity(cluster, "operator"), identity(cluster, "helper"), ...(shutsClientsOut ? [] : named)].join(" "),
+    ...(gate !== undefined && { gate, gated: [...named, ...(plainClients ? ["plain"] : [])].join(" ") }),
   };
   return Object.entries(settings)
     .map(([key, value]) => `${key}=${value}\n`)

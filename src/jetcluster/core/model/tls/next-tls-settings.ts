@@ -7,10 +7,10 @@ import type { Millis } from "../../../../lib/millis.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
 import { isLedgerIdle } from "../../ledger/ledger.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import { clientAccess, isClosedForRestore } from "../membership/when-clients-may-connect.ts";
 import type { NetworkVerdict } from "../network/policy-evidence.ts";
 import { isStopRequested } from "../spec/stop-or-restart-needed.ts";
 import { isEverySecretCurrent, memberSecret } from "./certificate-holders.ts";
+import { isOpening, mustKeepClientsOut, nextClientGate } from "./client-gate.ts";
 import { isTlsByDefault } from "./default-tls.ts";
 import { hasMembers, hasPlainMembers, plainClients, podsBehind, targetStage } from "./members-and-tls.ts";
 import { isDefaultDecided, type NetworkOutcome, nextNetworkOutcome } from "./plain-clients-by-default.ts";
@@ -33,39 +33,30 @@ export interface SettingsInputs {
 }
 
 export function nextTlsSettings(context: ClusterContext, tls: TlsFacts, inputs: SettingsInputs): TlsRecord {
+  const next = nextRecord(context, tls, inputs);
+  return { ...next, isOpening: isOpening(context, tls, next) };
+}
+
+function nextRecord(context: ClusterContext, tls: TlsFacts, inputs: SettingsInputs): TlsRecord {
   const { cluster, now } = context;
   const { record } = tls;
   const networkTest = nextNetworkOutcome(cluster, record, { ...inputs, verdict: inputs.network });
   const stage = nextStage(context, tls, inputs.quietSince, networkTest);
   const isPolicyEnforced = isEnforced(context, record, inputs.network);
-  const notes = {
-    isPolicyEnforced,
-    networkTest,
-    isWanted: wantsTls(cluster.spec) || undefined,
-    isOpening: isOpening(context, tls, stage) || undefined,
-  };
+  const notes = { isPolicyEnforced, networkTest, isWanted: wantsTls(cluster.spec) || undefined };
+  const clients = (cluster.spec.tls?.clients ?? []).map(({ name }) => name).sort();
   const settings = {
     stage,
-    clients: (cluster.spec.tls?.clients ?? []).map(({ name }) => name).sort(),
-    shutsClientsOut: stage === "Required" && !isPolicyEnforced && mustKeepClientsOut(context),
+    clients,
+    ...nextClientGate(context, record, { stage, clients, isPolicyEnforced }),
     authorities: nextAuthorities(context, tls, inputs.authority),
     userAuthorities: nextUserAuthorities(context, tls),
   };
-  if (record && sameJson({ ...record, ...settings }, record)) return { ...record, ...notes };
+  if (record && sameJson({ ...record, ...settings }, record)) return { ...record, ...settings, ...notes };
   // A time differs from the generations that members may still report after the record was lost.
   const generation = Math.max(Math.floor(now), (record?.generation ?? 0) + 1);
   const { firstUid } = knownAuthorities(cluster, record);
   return { v: tlsRecordVersion, firstUid, secrets: record?.secrets ?? {}, ...settings, ...notes, generation };
-}
-
-/** The kubelet updates a file within this time, so a member that is still silent then no longer holds up Ready. */
-const openingMillis = 120_000;
-
-function isOpening({ cluster, pods, now }: ClusterContext, { record, reports }: TlsFacts, stage: TlsStage): boolean {
-  if (!isTlsByDefault(cluster.spec) || !record || stage !== "RequiredOfMembers" || pods.length === 0) return false;
-  if (record.stage === "Required") return true;
-  if (!record.isOpening || now - record.generation > openingMillis) return false;
-  return pods.some(({ name }) => reports.get(name)?.generation !== record.generation);
 }
 
 /** The status has a copy, because members that got another CA without an overlap would refuse each other. */
@@ -84,16 +75,6 @@ function isEnforced(
 ): boolean {
   if (cluster.spec.network.policy === "None" || network === "Open") return false;
   return network === "Closed" || record?.isPolicyEnforced === true;
-}
-
-/**
- * The members take over this duty only from a policy that is not known to work, because the clients then return up to
- * 90 seconds late. A cluster that forms for the first time has no clients that know an address, and nothing to restore.
- */
-function mustKeepClientsOut(context: ClusterContext): boolean {
-  const { ledger } = context;
-  if (!ledger || ledger.operation?.kind === "Form") return false;
-  return clientAccess(ledger) === "closed" || isClosedForRestore(context);
 }
 
 /** Returns since when the last stage has been waiting for nothing but time, or undefined if it waits for more. */
@@ -147,6 +128,8 @@ function expectsPlainClients(context: ClusterContext, { record }: TlsFacts): boo
 function mayTighten(context: ClusterContext, tls: TlsFacts): boolean {
   const { ledger, pods, replicas, membersByPodUid } = context;
   if (!ledger || !isLedgerIdle(ledger) || ledger.jobLock || hasPlainMembers(context)) return false;
+  // Clients that are kept out only seem to have left.
+  if (mustKeepClientsOut(context)) return false;
   const isSettled = ({ uid, name, terminating }: (typeof pods)[number]) => {
     const member = membersByPodUid.get(uid);
     const isConnected = member?.known === true && member.safe && member.view.length === replicas;

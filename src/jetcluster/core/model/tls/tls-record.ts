@@ -28,12 +28,16 @@ const recordSchema = z.object({
   v: z.literal(tlsRecordVersion),
   /** The UID of the JetCluster for which the CA's key was first derived. A successor that adopts the record keeps the CA. */
   firstUid: z.string(),
-  /** When the next four fields last changed. Members report it once they have applied them. */
+  /** When the members' settings last changed. Members report it once they have applied them. */
   generation: z.int(),
   stage: z.enum(tlsStages),
   clients: z.array(z.string()),
-  /** The members refuse the named clients for now. */
+  /** The members refuse the users' clients for now. */
   shutsClientsOut: z.boolean(),
+  /** Only members of the engine's cluster with this ID admit the users' clients. */
+  onlyClusterId: z.string().optional(),
+  /** The settings admit clients that were refused before, and some member has yet to confirm that. */
+  isOpening: z.literal(true).optional(),
   /** The certificates of the trusted CAs in PEM. The first one issues, and the others belong to root keys that are lost. */
   authorities: z.array(z.string()),
   /** From `spec.tls.caBundle`. A change is a new generation too. */
@@ -46,8 +50,6 @@ const recordSchema = z.object({
   networkTest: z
     .object({ uid: z.string(), result: z.enum(["Passed", "Open"]), hasClientPolicy: z.literal(true).optional() })
     .optional(),
-  /** Only for TLS by default: plain clients have just been admitted, and some member has yet to confirm that. */
-  isOpening: z.literal(true).optional(),
   /** By the Secret's name. */
   secrets: z.record(z.string(), issuedSecret),
 });

@@ -14,6 +14,7 @@ import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 import { abortOnSnapshotLoss, abortStop } from "./abort-save.ts";
 import { startSaving } from "./await-and-record-archive.ts";
+import { awaitClosedMembers } from "./await-closed-members.ts";
 import { startSaveJob } from "./begin-stop-with-archive.ts";
 import { archiveJobNotReady } from "./manage-archive-job.ts";
 import { updateStuckJobs, withStuckJobRemedy } from "./skip-stuck-jobs-in-save.ts";
@@ -61,7 +62,8 @@ function blockClients(context: LedgerContext, operation: StopOperation): Step {
     const next = recordClientsBlocked(context.ledger, observationTime(context));
     return planEffect(context, { kind: "WriteLedger", ledger: next }, "all jobs are suspended: blocking clients");
   }
-  if (quiescedState(operation) !== "PASSIVE") return startSaving(context, operation);
+  if (quiescedState(operation) !== "PASSIVE")
+    return awaitClosedMembers(context, operation) ?? startSaving(context, operation);
   const next = enterStep(context.ledger, "Quiescing", observationTime(context));
   return planEffect(context, { kind: "WriteLedger", ledger: next }, "all jobs are suspended and clients are blocked");
 }

@@ -45,13 +45,7 @@ export const listedClientsAdmitted: Gate = ({ cluster: { spec }, tls }) => {
       remedies: [{ action: "wait: the test takes a few seconds, or half a minute if a closed port answers" }],
     };
   }
-  if (!record.isOpening) return undefined;
-  return {
-    check: "TlsChanging",
-    observed: "the members have new settings, which admit clients without TLS",
-    needed: "a confirmation from every member",
-    remedies: [{ action: "wait: that takes a few seconds, and at most two minutes" }],
-  };
+  return undefined;
 };
 
 /** A member without TLS can join only members that dial it in plain text. */
@@ -65,7 +59,7 @@ const plainMembersAdmitted: Gate = (context) => {
     check: "TlsChanging",
     observed: `TLS is being turned off${behind.length > 0 ? `, and the latest step is not confirmed by ${behind.join(", ")}` : ""}`,
     needed: "members that connect to each other in plain text, before the first one is replaced",
-    remedies: [{ action: "wait: each of up to three steps takes a minute or two" }],
+    remedies: [{ action: "wait: each of up to three steps normally takes ten seconds" }],
   };
 };
 

@@ -8,6 +8,7 @@ import { admitListedClients } from "../../messages/describe-tls.ts";
 import { isUpload } from "../../model/archive/find-archive-job.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
 import { currentClusterSize, targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
+import { mayRefuseClients } from "../../model/tls/client-gate.ts";
 import { refusesListedClients } from "../../model/tls/plain-clients-by-default.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
 import { noSuspicion } from "../../plan/checks/splits/merges-and-suspicions.ts";
@@ -79,6 +80,10 @@ function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult
   }
   const awaited = listedClientsAdmitted(assessment.context);
   if (awaited) return { type, status: "False", reason: awaited.check, message: obstacleMessage(awaited) };
+  if (mayRefuseClients(assessment.context)) {
+    const message = "All members are connected, but some may not admit clients yet. See the condition TlsInEffect.";
+    return { type, status: "False", reason: "TlsChanging", message };
+  }
   // The cluster works, so clients and `kubectl wait` can continue. The reason is what `kubectl get` shows as STATUS.
   const loss = assessment.losses.reported?.blocker ?? assessment.losses.split;
   if (loss) {

@@ -6,6 +6,7 @@ import { certificatesUnavailable, disableTls } from "../../messages/describe-tls
 import { restartCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { canonicalAddress } from "../../model/pods/ip-families.ts";
+import { mayRefuseClients } from "../../model/tls/client-gate.ts";
 import { isTlsByDefault } from "../../model/tls/default-tls.ts";
 import { hasPlainMembers, plainClients, podsBehind, targetStage } from "../../model/tls/members-and-tls.ts";
 import { quietMillis } from "../../model/tls/next-tls-settings.ts";
@@ -75,7 +76,9 @@ function unfinishedChange(context: ClusterContext, tls: TlsFacts, record: TlsRec
   // A member without a report is no sign of a change. It may be starting.
   const outdated = stage === target ? behind.filter((name) => tls.reports.has(name)) : behind;
   if (outdated.length > 0)
-    return changing(`Waiting for ${outdated.join(", ")} to apply the latest settings, which takes a minute or two.`);
+    return changing(
+      `Waiting for ${outdated.join(", ")} to apply the latest settings, which normally takes ten seconds.`,
+    );
   const userChange = userCertificateChange(context.cluster, tls);
   if (stage === target) return userChange === undefined ? undefined : changing(userChange);
   if (stage !== "RequiredOfMembers" || target !== "Required")
@@ -96,7 +99,8 @@ function unfinishedChange(context: ClusterContext, tls: TlsFacts, record: TlsRec
   return { type, status: "False", reason: "PlainClientsConnected", ...reporting(obstacle) };
 }
 
-function inEffect({ cluster, pods }: ClusterContext, { reports }: TlsFacts, record: TlsRecord): ConditionResult {
+function inEffect(context: ClusterContext, { reports }: TlsFacts, record: TlsRecord): ConditionResult {
+  const { cluster, pods } = context;
   // The generation is the time of the last change, so a newer pod has never had other settings.
   const silent = pods.filter(({ name, createdAt }) => !reports.has(name) && createdAt <= record.generation);
   if (reports.size === 0 || silent.length > 0) {
@@ -109,7 +113,7 @@ function inEffect({ cluster, pods }: ClusterContext, { reports }: TlsFacts, reco
     ...(needsNames
       ? ["To give a client one, set spec.tls.mode to Required and name the client in spec.tls.clients."]
       : []),
-    ...(record.shutsClientsOut ? ["Clients are refused until the cluster has been stopped or restored."] : []),
+    ...(mayRefuseClients(context) ? ["Clients are refused until the cluster has been started or restored."] : []),
     ...(record.authorities.length > 1 ? [earlierCa] : []),
     ...userCertificateNotes(reports),
   ];

@@ -113,7 +113,7 @@ describe("the named clients", () => {
       quietSince: undefined,
       network,
     });
-    return tlsConfigMap(observation.cluster, record).data?.["tls.properties"]?.includes("client/web") === true;
+    return /^clients=.*client\/web/m.test(tlsConfigMap(observation.cluster, record).data?.["tls.properties"] ?? "");
   }
 
   test("are admitted to a running cluster on an open network", () => {

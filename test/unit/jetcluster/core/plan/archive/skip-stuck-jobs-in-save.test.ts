@@ -15,6 +15,7 @@ import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { naming } from "../../../../../naming.ts";
 import { archiveMode, claim } from "../../archive-fixture.ts";
 import { type Case, clusterUid, formedLedger, now, observe } from "../../observation-fixture.ts";
+import { observeTls, type TlsCase } from "../../tls-fixture.ts";
 import { summarizeStep } from "../summarize-step.ts";
 
 /** A stop in Archive mode with two jobs. Job "b" never finishes its final snapshot, and job "r" is suspended. */
@@ -101,6 +102,39 @@ test("waits for a stuck job until its deadline, then saves without waiting for i
     { id: "b", ran: true, busy: { asOf: busy[0]?.asOf } },
   ]);
   expect(end.ledger.archive?.jobs[0]).not.toHaveProperty("busy");
+});
+
+describe("with TLS, the save of a cluster with a stuck job", () => {
+  function planned(seconds: number, { record, ...more }: Partial<TlsCase>): string {
+    const generation = now - seconds * 1_000;
+    const operation = { ...clientsBlocked.operation!, startedAt: new Date(generation).toISOString() };
+    const report = { 0: { generation }, 1: { generation }, 2: { generation }, ...more.report };
+    const scenario = { ...stopping({ ...clientsBlocked, operation }), ...more, report };
+    const closed = { clients: ["web"], shutsClientsOut: true, generation, ...record };
+    return summarizeStep(plan(observeTls({ ...scenario, mode: "Required", stage: "Required", record: closed })));
+  }
+  const behind = { report: { 1: { generation: 1 } } };
+  const silent = { report: { 1: "None" } } as const;
+  const withDeadline = {
+    ...behind,
+    spec: { ...archiveMode, deletion: { timeoutSeconds: 600 } },
+    metadata: { finalizers: [finalizer], deletionTimestamp: at },
+  };
+
+  test.each<[string, number, Partial<TlsCase>, string]>([
+    ["begins when all members refuse clients", 0, {}, "Stop/Saving"],
+    ["waits for a member that is behind", 200, behind, "wait TlsChanging"],
+    ["is given up if that member stays behind", 240, behind, "Stop/ResumingJobs"],
+    ["waits for settings that could not be written", 0, { record: { shutsClientsOut: false } }, "wait TlsChanging"],
+    ["waits for a member without a report", 119, silent, "wait TlsChanging"],
+    ["but only as long as the kubelet needs", 120, silent, "Stop/Saving"],
+    ["relies on a policy that works", 0, { ...behind, record: { isPolicyEnforced: true } }, "Stop/Saving"],
+    ["does not wait if no client exists", 0, { ...behind, record: { clients: [] } }, "Stop/Saving"],
+    ["waits briefly during a deletion with a timeout", 4, withDeadline, "wait TlsChanging"],
+    ["and then saves what there is", 5, withDeadline, "Stop/Saving"],
+  ])("%s", (_, seconds, scenario, step) => {
+    expect(planned(seconds, scenario)).toContain(step);
+  });
 });
 
 const transition = (seconds: number, idle = seconds) => ({
