@@ -85,7 +85,12 @@ function listSteps(job: JetJob, rollout: PredictedRollout): string[] {
   ].filter((step) => typeof step === "string");
 }
 
-function stateWarning({ spec }: JetJob, { state, replacesJob, kind }: PredictedRollout): string | undefined {
+function stateWarning({ spec }: JetJob, { state, since, replacesJob, kind }: PredictedRollout): string | undefined {
+  if (since !== undefined)
+    return (
+      `the job starts without state and reads Kafka from ${since} on; its sinks are not cleared and get that output again, ` +
+      "and a program with windows waits until you accept that the earlier ones get partial results"
+    );
   if (state === "Snapshot") return "output that was produced since that snapshot is produced again";
   if (state === "Empty" && (replacesJob || kind === "Upgrade"))
     return "the job's state is discarded, and its sources lose their positions, which can repeat or skip output";

@@ -1,6 +1,10 @@
-/** A JetJob that adds up payments from Kafka. A seek makes it count some of them again, so its totals show how often each seek took effect. */
+/**
+ * A JetJob that adds up payments from Kafka. A seek makes it count some of them again, and a replay forgets the earlier ones,
+ * so its totals show how often each took effect.
+ */
 
 import { join } from "node:path";
+import { startFromPatch } from "../../src/api/jetjob/start-from.ts";
 import { until } from "../cluster/run.ts";
 import { type TestedJob, testedJob } from "../e2e/support/jobs/jet-jobs.ts";
 import { accounts, startKafka, startTraffic, type Total, type Traffic } from "../e2e/support/jobs/kafka.ts";
@@ -20,8 +24,11 @@ export class KafkaRow implements RestartedJobs {
   readonly #job: TestedJob;
   readonly #traffic: Traffic;
   /** The amounts that each account should have counted, in order. */
-  readonly #counted: number[] = [];
+  #counted: number[] = [];
   #rounds = 0;
+  #lastRoundAt = new Date();
+  /** The number of results from before the last replay. */
+  #replaced = 0;
   /** Earlier results belong to another cell, which may have been allowed to repeat them. */
   #checked = 0;
 
@@ -46,6 +53,16 @@ export class KafkaRow implements RestartedJobs {
     this.#traffic = traffic;
   }
 
+  /** Starts the job again from the time of the last round. The request stays in the spec, so that an operation could repeat it. */
+  async replay(): Promise<void> {
+    this.#replaced = (await this.#traffic.totals()).length;
+    this.#counted = [this.#rounds];
+    this.#checked = 0;
+    await this.#patch({ startFrom: startFromPatch({ time: this.#lastRoundAt.toISOString(), token: "replay" }) });
+    await this.#job.ready(deployMillis);
+    await this.#awaitResults();
+  }
+
   /** Moves the job back by one round, and begins the operation as soon as the command has returned. */
   async seekAndRun(passage: Passage, operation: () => Promise<unknown>): Promise<Cell[]> {
     const position = [`--topic=${topics.input}`, "--partition=0", `--offset=${(this.#rounds - 1) * accounts.length}`];
@@ -54,8 +71,8 @@ export class KafkaRow implements RestartedJobs {
     await operation();
     await this.#job.ready(deployMillis);
     await this.#send();
-    const detail = this.#findMistake(await this.#traffic.totals(), passage) ?? "";
-    return [{ row: "Kafka after a seek", verdict: detail ? "Failed" : "Exact", detail }];
+    const detail = this.#findMistake(await this.#totals(), passage) ?? "";
+    return [{ row: "Kafka after a replay and a seek", verdict: detail ? "Failed" : "Exact", detail }];
   }
 
   async suspendAndResume(): Promise<void> {
@@ -71,7 +88,7 @@ export class KafkaRow implements RestartedJobs {
 
   async replaceJetJobState(startFrom: (job: string) => Promise<object>): Promise<void> {
     await this.#suspend();
-    await this.#patch({ suspend: false, startFrom: await startFrom(jobName) });
+    await this.#patch({ suspend: false, startFrom: { time: null, ...(await startFrom(jobName)) } });
   }
 
   #status(): Promise<string> {
@@ -91,9 +108,18 @@ export class KafkaRow implements RestartedJobs {
   /** Sends one more round, and waits for as many results as are due. A repeated seek has produced them sooner, with other totals. */
   async #send(): Promise<void> {
     this.#counted.push(++this.#rounds);
+    this.#lastRoundAt = new Date();
     await this.#traffic.sendUntil(this.#rounds);
+    await this.#awaitResults();
+  }
+
+  async #totals(): Promise<Total[]> {
+    return (await this.#traffic.totals()).slice(this.#replaced);
+  }
+
+  async #awaitResults(): Promise<void> {
     const hasAll = async () => {
-      const last = (await this.#traffic.totals()).filter(({ count }) => count === this.#counted.length);
+      const last = (await this.#totals()).filter(({ count }) => count === this.#counted.length);
       return last.length >= accounts.length || undefined;
     };
     await until(`result ${this.#counted.length} of each account`, hasAll, { timeoutMillis: 180_000 });

@@ -213,7 +213,7 @@ export class OperatorProcess {
             }),
           },
           memory: (this.#parts.usage ?? new Usage()).memorySource({
-            version: 6,
+            version: 7,
             jobClassesPatched: true,
             resultsPatched: true,
             snapshotsPatched: this.#parts.hasSnapshotPatch,

@@ -49,6 +49,7 @@ const member = z.object({
     .boolean()
     .describe("Set if the member lacks the operator's corrections for Kafka jobs with default settings.")
     .exactOptional(),
+  agentVersion: z.int().min(0).describe("Version of its agent, or 0 if a correction of jobs is off.").exactOptional(),
 });
 
 const view = z.object({

@@ -42,10 +42,26 @@ export const findingKinds = [
 
 export type FindingKind = (typeof findingKinds)[number];
 
+/** These hold back only a revision that starts from a time, or beside the job whose state it has copied. */
+export const startFindingKinds = [
+  "DeletedRecords",
+  "PartialWindows",
+  "SharedConsumerGroup",
+  "SharedInput",
+  "SharedOutput",
+  "SourceWithoutTime",
+  "UncheckedStart",
+] as const;
+
+export type StartFindingKind = (typeof startFindingKinds)[number];
+
 /** Manifests have these names, so a name stays valid even after its cause has been corrected. */
 const formerKinds = ["IdleKafkaPartition", "IdleKafkaPartitionInSql"];
 
-export const acceptedFinding = text(256, `^(${[...findingKinds, ...formerKinds].join("|")})(:[ -~]+)?$`);
+export const acceptedFinding = text(
+  256,
+  `^(${[...findingKinds, ...startFindingKinds, ...formerKinds].join("|")})(:[ -~]+)?$`,
+);
 
 export const acceptFindings = z
   .array(acceptedFinding)

@@ -10,6 +10,13 @@ const forms = {
     .exactOptional(),
   copy: startFromCopy.exactOptional(),
   empty: z.boolean().describe("Set it to true to start without state.").exactOptional(),
+  time: text(40, String.raw`^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-][01]\d:[0-5]\d)$`)
+    .meta({
+      format: "date-time",
+      description:
+        "Starts without state, and [reads each Kafka partition](../guide/kafka.md#replaying-a-topic) from this time on, such as 2026-03-01T08:00:00Z.",
+    })
+    .exactOptional(),
 };
 
 const startFromForms = Object.keys(forms);

@@ -102,6 +102,9 @@ const revision = z.object({
   jobId: shortText().describe("Hazelcast job ID."),
   source: name().describe("Where the JAR came from, or `SQL`.").exactOptional(),
   startedFrom: name().describe("The exported snapshot that it started from, if any.").exactOptional(),
+  replayedFrom: time()
+    .describe("The Kafka time that it started from, if any. Windows that begin before it have only the later records.")
+    .exactOptional(),
   droppedState: name().describe("The stages whose state it did not take over, if any.").exactOptional(),
   submittedAt: time().describe("When the job was submitted."),
 });

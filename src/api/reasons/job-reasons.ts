@@ -199,6 +199,12 @@ export const jobBlockReasons = {
       "Stateful stages have the same generated name, so state could go to the wrong one. Adding one is refused, and a first deployment gets a warning.",
     advice: "[Name the stages](jet-jobs.md#naming-stages) with `setName`.",
   },
+  StartNotPossible: {
+    resolution: "NeedsUser",
+    meaning:
+      "`spec.startFrom` needs the current agent on all members, or its [time](kafka.md#replaying-a-topic) cannot be applied. The old job keeps running.",
+    advice: "Restart the cluster or correct the spec, as the status describes.",
+  },
   StateLost: {
     resolution: "NeedsUser",
     meaning: "The job was canceled outside the operator, or has disappeared. It does not restart by itself.",

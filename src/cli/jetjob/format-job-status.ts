@@ -111,8 +111,9 @@ export function errorText({ revision, at, message }: NonNullable<JetJobStatus["l
 
 function formatRevisions(terminal: Terminal, { revisions = [] }: JetJobStatus = {}, now: number): string {
   if (revisions.length === 0) return "";
-  const rows = revisions.map(({ revision, submittedAt, jobId, startedFrom = "", source = "" }) =>
-    [String(revision), formatAge(submittedAt, now), jobId, startedFrom, source].map((text) => printableText(text)),
+  const rows = revisions.map(
+    ({ revision, submittedAt, jobId, replayedFrom = "", startedFrom = replayedFrom, source = "" }) =>
+      [String(revision), formatAge(submittedAt, now), jobId, startedFrom, source].map((text) => printableText(text)),
   );
   return formatTable(terminal, [["REVISION", "AGE", "JOB ID", "STARTED FROM", "SOURCE"], ...rows]);
 }

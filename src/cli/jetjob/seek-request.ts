@@ -93,6 +93,11 @@ export function describeSeek(
     `In ${partitions} of ${topic === undefined ? "every topic" : `topic ${topic}`}, the job continues at ${target}.`,
     ...describeDirection(offset, position),
     watermark,
+    ...(time === undefined
+      ? []
+      : [
+          `To compute again from that time with an empty state, set spec.startFrom to {time: "${time}", token: ANY_NEW_TEXT} instead.`,
+        ]),
   ];
 }
 

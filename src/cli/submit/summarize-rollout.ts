@@ -18,6 +18,7 @@ export function describeState(before: JetJob, { status }: JetJob): string | unde
     return status?.phase === "Stable" ? "State: kept, from the deleted JetJob of this name." : undefined;
   if (status?.blockedBy?.[0]?.check === "RolledBack")
     return `State: rolled back to revision ${revision}, ${startedFrom ? `from the snapshot ${startedFrom}` : "which started empty"}.`;
+  if (newest.replayedFrom !== undefined) return `State: started empty, and reads Kafka from ${newest.replayedFrom} on.`;
   if (startedFrom === undefined) return "State: started empty.";
   return droppedState === undefined
     ? `State: kept, from the snapshot ${startedFrom}.`

@@ -28,6 +28,8 @@ export const preparationReport = z.object({
   /** The JAR's classes in stateful stages that have no serializer but the Compact one. */
   compactClasses: z.array(z.string()).optional(),
   risks: z.array(restartRiskSchema).optional(),
+  /** What matters only for a start from a time or from a detached snapshot. */
+  startRisks: z.array(restartRiskSchema).optional(),
   jarSha256: z.string().optional(),
   /** The line at which `main` was ended because it waits for the job. */
   mainEndedAt: z.string().optional(),

@@ -31,6 +31,7 @@ import jetlauncher.program.OrderedUpdates;
 import jetlauncher.program.OwnPackages;
 import jetlauncher.program.RestartRisks;
 import jetlauncher.program.Risk;
+import jetlauncher.program.StartRisks;
 import jetlauncher.program.StateShape;
 
 /** Does what the engine's client does to submit a job, except that it stages the request instead of sending it. */
@@ -82,6 +83,7 @@ final class JarPreparation {
                     job.definition, config, jar.classLoader, new RunningCluster(jet, options.text("name"))));
         }
         report.withRisks(risks);
+        report.withStartRisks(isInspected ? StartRisks.of(dag, config.getProcessingGuarantee()) : StartRisks.unknown());
         if (EngineInternals.snapshotsBeforeProcessing(config)) report.withFlag("initialSnapshot");
         if (hasXaSink) report.withFlag("xaSink");
         Set<String> skippingSources = isInspected ? KafkaOffsetReset.skippingSources(dag, jet) : Collections.emptySet();

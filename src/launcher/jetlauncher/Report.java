@@ -30,6 +30,14 @@ final class Report {
         return this;
     }
 
+    /** These are not stored, so all of them are reported. */
+    Report withStartRisks(Collection<Risk> risks) {
+        JsonArray list = new JsonArray();
+        risks.forEach(risk -> list.add(risk.toJson()));
+        if (!list.isEmpty()) json.add("startRisks", list);
+        return this;
+    }
+
     Report with(String field, String value) {
         json.add(field, value);
         return this;

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import jetlauncher.program.ProcessText;
+import jetlauncher.program.StartRisks;
 
 /** Creates the mappings of an SQL job and checks its statement. The constructor's checks need no cluster. */
 final class SqlPreparation {
@@ -57,6 +58,7 @@ final class SqlPreparation {
                 : DEFAULT_INTERVAL_SECONDS;
         Report report = new Report(plan.vertices, guarantee, seconds * 1_000L).with("sqlState", plan.kindsOfState());
         if (guarantee != ProcessingGuarantee.NONE && Report.isInspected()) report.withRisks(plan.sqlRisks());
+        report.withStartRisks(Report.isInspected() ? plan.startRisks() : StartRisks.unknown());
         new Staging(jet, options).putReport(report);
     }
 

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import jetlauncher.program.Risk;
+import jetlauncher.program.StartRisks;
 
 /** The DAG that the engine has planned and stored for a job. Nothing else tells what an SQL statement will do. */
 public final class StoredPlan {
@@ -73,6 +74,24 @@ public final class StoredPlan {
                 risks.add(new Risk(vertex, "StreamingInsert", ""));
             if (serializedVertex(vertex).contains(".jdbc.InsertProcessorSupplier"))
                 risks.add(new Risk(vertex, "RepeatedRows", ""));
+        }
+        return risks;
+    }
+
+    /** Does for an SQL job what {@link StartRisks} does for a JAR. */
+    List<Risk> startRisks() {
+        List<Risk> risks = new ArrayList<>();
+        for (String vertex : vertices) {
+            String content = serializedVertex(vertex);
+            if (content.contains(".kafka.RowProjectorProcessorSupplier")) {
+                risks.add(new Risk(vertex, StartRisks.KAFKA_SOURCE, ""));
+                // A mapping that names no brokers has a data connection, whose settings are not known here.
+                if (content.contains("group.id") || !content.contains("bootstrap.servers"))
+                    risks.add(new Risk(vertex, StartRisks.SHARED_CONSUMER_GROUP, ""));
+            }
+            if (vertex.startsWith("Stream[")) risks.add(new Risk(vertex, StartRisks.SOURCE_WITHOUT_TIME, ""));
+            if (isWindow(vertex) || vertex.startsWith("Stream-Stream Join"))
+                risks.add(new Risk(vertex, StartRisks.PARTIAL_WINDOWS, ""));
         }
         return risks;
     }

@@ -27,7 +27,8 @@ beforeAll(async () => {
   return () => operator.end();
 });
 
-test.for(columns)("a seek takes effect once, if $name follows", { timeout: columnMillis }, async (column) => {
+test.for(columns)("a replay and a seek apply once, if $name follows", { timeout: columnMillis }, async (column) => {
+  await row.replay();
   const check = () => row.seekAndRun(column.passage, () => column.run(cluster, row));
   expect(await runColumn(setup, column.name, check)).toEqual([]);
 });

@@ -56,6 +56,16 @@ const rejected: readonly (readonly [description: string, spec: Json, message: st
     { jar, startFrom: { token: "1", snapshot: "a", empty: true } },
     "exactly one of snapshot",
   ],
+  [
+    "startFrom with a time and a snapshot",
+    { jar, startFrom: { token: "1", snapshot: "a", time: "2026-03-01T08:00:00Z" } },
+    "exactly one of snapshot",
+  ],
+  [
+    "a start time without a zone",
+    { jar, startFrom: { token: "1", time: "2026-03-01T08:00:00" } },
+    "spec.startFrom.time",
+  ],
   ["startFrom without a token", { jar, startFrom: { empty: true } }, "spec.startFrom.token: Required value"],
   ["a copy without a place", fromCopy({}), "exactly one of s3, azure and cluster must be given"],
   [

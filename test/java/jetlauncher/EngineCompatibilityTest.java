@@ -182,7 +182,8 @@ class EngineCompatibilityTest {
         "impl.processor.InsertWatermarksP, minRestoredWm",
         "impl.processor.SessionWindowP, minRestoredCurrentWatermark currentWatermark",
         "impl.processor.SlidingWindowP, minRestoredNextWinToEmit nextWinToEmit frameTimestampFns aggrOp combineFn emptyAcc winPolicy mapToOutputFn",
-        "impl.processor.TransformStatefulP, keyToState ttl"
+        "impl.processor.TransformStatefulP, keyToState ttl",
+        "impl.processor.TwoPhaseSnapshotCommitUtility, recoverAndCommitFn"
     })
     void theFieldsOfTheWrappedProcessorsExist(String owner, String fields) throws Exception {
         for (Engine engine : engines()) {

@@ -138,6 +138,7 @@ class HelperPod {
       ...(jarSha256 && { jarSha256 }),
       vertices: verticesOf(program),
       risks: risksOf(program),
+      startRisks: [{ stage: "source", kind: "KafkaSource" }],
       guarantee: "EXACTLY_ONCE",
       snapshotIntervalMillis: snapshotInterval,
     });

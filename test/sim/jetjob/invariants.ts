@@ -254,6 +254,17 @@ const copyAppliedWhole: JobInvariant = {
   },
 };
 
+/** `exactlyOnce` covers a time that is applied again. This covers the first output, which has no predecessor to compare with. */
+const replayStartsAtTime: JobInvariant = {
+  output({ base }, { requests, jobs, recordsLostAt }, { deployment: { program, initialSnapshot, sinceMillis } }) {
+    if (initialSnapshot !== undefined || jobs.some(({ hasCommitted }) => hasCommitted)) return undefined;
+    const asked = requests.filter((each) => each.program === program).map(({ spec }) => spec.startFrom?.time);
+    if (asked.length === 0 || asked.includes(undefined) || sinceMillis !== undefined) return undefined;
+    if (recordsLostAt >= 0) return base.excuse("recordsLost");
+    return `${program} was to read from ${asked.at(-1)} on, but has started without that time`;
+  },
+};
+
 export const jobInvariants = {
   oneVersion,
   sentOnce,
@@ -270,6 +281,7 @@ export const jobInvariants = {
   findingsAccepted,
   seekAppliesOnce,
   copyAppliedWhole,
+  replayStartsAtTime,
 };
 
 export type JobInvariantName = keyof typeof jobInvariants;

@@ -127,9 +127,10 @@ export class JobHistory {
     const first = this.requests.find(({ program }) => program === deployment.program);
     const canApply = (start: JetJobSpec["startFrom"]) =>
       !this.startsFromScratch(deployment) || sameJson(start, first?.spec.startFrom);
+    const isAtTime = (time: string | undefined) => (time && Date.parse(time)) === deployment.sinceMillis;
     const { initialSnapshot } = deployment;
     return this.unusedStarts.findIndex((start) =>
-      start.copy ? isImported(initialSnapshot) : start.snapshot === initialSnapshot && canApply(start),
+      start.copy ? isImported(initialSnapshot) : start.snapshot === initialSnapshot && isAtTime(start.time) && canApply(start),
     );
   }
 }

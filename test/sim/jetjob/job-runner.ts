@@ -16,6 +16,10 @@ export type JobRequest = Pick<Deployment, "name" | "program" | "marker" | "initi
 /** The master frees the name of a job this long after it lists the job as ended. */
 const nameReleaseMillis = 150;
 
+function stampOf({ name }: Deployment, { maps }: Subcluster): Partial<JobStamp> {
+  return JSON.parse(maps.stamps[`job:${name}`] ?? "{}");
+}
+
 export class JobRunner {
   readonly #engine: Engine;
   /** The IDs of the flaky jobs whose failure has happened. */
@@ -78,8 +82,8 @@ export class JobRunner {
     }
   }
 
-  #applySeek(job: Job, { name }: Deployment, { maps }: Subcluster): void {
-    const seek = (JSON.parse(maps.stamps[`job:${name}`] ?? "{}") as Partial<JobStamp>).kafka?.moving;
+  #applySeek(job: Job, deployment: Deployment, subcluster: Subcluster): void {
+    const seek = stampOf(deployment, subcluster).kafka?.moving;
     if (seek?.jobId !== job.id || seek.snapshotId !== (job.snapshot?.id ?? -1)) return;
     job.lastSeek = seek.id;
     this.seekOrigins.set(seek.id, new Set(this.seekOrigins.get(seek.id)).add(`${job.id}/${seek.snapshotId}`));
@@ -87,7 +91,12 @@ export class JobRunner {
 
   #loadInitialState(job: Job, deployment: Deployment, subcluster: Subcluster): boolean {
     const { initialSnapshot } = deployment;
-    if (initialSnapshot === undefined) return true;
+    if (initialSnapshot === undefined) {
+      // The agent notes the offsets of the first execution.
+      const sinceMillis = deployment.sinceMillis ?? stampOf(deployment, subcluster).replay?.sinceMillis;
+      if (sinceMillis !== undefined) job.deployment = { ...deployment, sinceMillis };
+      return true;
+    }
     const initialState = completeState(subcluster.maps.read(exportedSnapshotMapName(initialSnapshot), subcluster.jobs));
     if (initialState) job.deployment = { ...deployment, initialState };
     else this.fail(job, subcluster, `State for job '${job.id}' in ${initialSnapshot} is missing or corrupted`);

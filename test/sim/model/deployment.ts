@@ -23,6 +23,8 @@ export interface Deployment {
   readonly initialSnapshot: string | undefined;
   /** The state that the job found at its last start without a snapshot of its own. */
   readonly initialState: JobState;
+  /** The time from which the job has read Kafka, if it has begun without a snapshot. */
+  readonly sinceMillis?: number | undefined;
 }
 
 export function stateInSnapshot({ initialState, vertices }: Deployment, snapshotId: number): JobState {

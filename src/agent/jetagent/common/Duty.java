@@ -17,6 +17,7 @@ public enum Duty {
     KAFKA_GAPS("kafkaGaps", "4.5"),
     KAFKA_SEEK("kafkaSeek", "4.5"),
     KAFKA_TRANSACTIONS("kafkaTransactions", "4.5"),
+    DETACHED_STARTS("detachedStarts", "4.5"),
     JDBC_SINKS("jdbcSinks", "4.5"),
     PATCH_WINDOWS("patchWindows", "4.5"),
     JOURNALS("journals", "4.5"),

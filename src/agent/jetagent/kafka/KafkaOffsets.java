@@ -1,7 +1,5 @@
 package jetagent.kafka;
 
-import static java.util.Collections.singleton;
-import static java.util.Collections.singletonMap;
 import static jetagent.common.Fields.field;
 import static jetagent.common.Reflection.call;
 
@@ -13,7 +11,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -49,17 +46,25 @@ final class KafkaOffsets {
         offsetAtTime = source.clientClass("clients.consumer.OffsetAndTimestamp").getMethod("offset");
     }
 
-    long oldest(Object partition) {
-        return (Long) await(beginningOffsets, singleton(partition)).get(partition);
+    Map<Object, Long> oldest(Collection<Object> partitions) {
+        return await(beginningOffsets, partitions);
     }
 
-    long end(Object partition) {
-        return (Long) await(endOffsets, singleton(partition)).get(partition);
+    Map<Object, Long> ends(Collection<Object> partitions) {
+        return await(endOffsets, partitions);
     }
 
-    Optional<Long> firstSince(Object partition, long millis) {
-        Object found = await(offsetsForTimes, singletonMap(partition, millis)).get(partition);
-        return Optional.ofNullable(found).map(each -> (Long) call(offsetAtTime, each));
+    /** Leaves out the partitions that have no record from that time on. */
+    Map<Object, Long> firstSince(Collection<Object> partitions, long millis) {
+        Map<Object, Long> times = new HashMap<>();
+        partitions.forEach(partition -> times.put(partition, Math.max(0, millis)));
+        Map<Object, Long> found = new HashMap<>();
+        await(offsetsForTimes, times).forEach((partition, record) -> {
+            if (record != null) {
+                found.put(partition, (Long) call(offsetAtTime, record));
+            }
+        });
+        return found;
     }
 
     /** A partition that no longer exists ends before every position. */
@@ -82,9 +87,11 @@ final class KafkaOffsets {
     }
 
     /** Waits for the brokers, and throws after the client's timeout. */
-    private Map<?, ?> await(Method query, Object argument) {
+    @SuppressWarnings("unchecked")
+    private <V> Map<Object, V> await(Method query, Object argument) {
         try {
-            return submit(() -> (Map<?, ?>) call(query, consumer(), argument)).get();
+            return submit(() -> (Map<Object, V>) call(query, consumer(), argument))
+                    .get();
         } catch (ExecutionException failure) {
             throw new JetException(failure.getCause());
         } catch (InterruptedException canceled) {

@@ -9,10 +9,19 @@ import jetagent.common.Duty;
 public final class KafkaPatches {
     private KafkaPatches() {}
 
+    /** Whether the job must not run if {@link #wrap} has failed, because the source would ignore the time to start from. */
+    public static boolean isRequired(Processor original, Processor.Context context) {
+        return isSource(original) && KafkaRequests.read(context).replay != null;
+    }
+
+    private static boolean isSource(Processor processor) {
+        return processor.getClass().getName().endsWith(".impl.StreamKafkaP");
+    }
+
     /** Returns any other processor unchanged. */
     public static Processor wrap(Processor original, Processor.Context context) throws ReflectiveOperationException {
         String name = original.getClass().getName();
-        if (name.endsWith(".impl.StreamKafkaP")
+        if (isSource(original)
                 && Stream.of(
                                 Duty.KAFKA_WATERMARKS,
                                 Duty.KAFKA_COMMITS,

@@ -56,6 +56,9 @@ final class KafkaPositions {
     /** Null from the first snapshot on, so that a partition which is added later does not move. */
     private KafkaSeek seek;
 
+    /** Null unless the job starts from a time, and has no snapshot yet. */
+    private final KafkaReplay replay;
+
     private boolean hasWaited;
     private boolean hasLookedForTopics;
 
@@ -65,11 +68,13 @@ final class KafkaPositions {
             Processor.Context context,
             KafkaGaps gaps,
             KafkaSeek seek,
+            KafkaReplay replay,
             Consumer<Map<Object, Long>> onStart) {
         this.source = source;
         this.context = context;
         this.gaps = gaps;
         this.seek = seek;
+        this.replay = replay;
         this.onStart = onStart;
         starts = JobNotes.ofJob(context);
     }
@@ -125,9 +130,10 @@ final class KafkaPositions {
     }
 
     private void begin(Object partition) {
-        boolean isRestored = restored.contains(partition) || source.nextOffset(partition) > 0;
-        Long start =
-                isRestored ? Long.valueOf(source.nextOffset(partition)) : starts.use(map -> map.get(key(partition)));
+        Long start = knownStart(partition);
+        if (start == null && replay != null && !isAdded(partition)) {
+            start = noteStart(partition, replay.startOf(partition));
+        }
         if (seek != null && seek.moves(partition)) {
             start = seek.target(partition, start);
             if (gaps != null) {
@@ -140,10 +146,31 @@ final class KafkaPositions {
             saved.put(partition, start);
             return;
         }
-        if (source.numberOf(partition) >= initialCount(source.topicOf(partition))) {
+        if (isAdded(partition)) {
             source.seekToBeginning(partition);
         }
         pause(partition);
+    }
+
+    /** The engine also has an offset if the program names one, but the time of a replay takes precedence over that. */
+    private Long knownStart(Object partition) {
+        if (restored.contains(partition) || (replay == null && source.nextOffset(partition) > 0)) {
+            return source.nextOffset(partition);
+        }
+        return starts.use(map -> map.get(key(partition)));
+    }
+
+    /** A later search would give a quiet partition another end. */
+    private long noteStart(Object partition, long offset) {
+        starts.use(map -> map.put(key(partition), offset));
+        if (gaps != null) {
+            gaps.topicIds().adopt(partition);
+        }
+        return offset;
+    }
+
+    private boolean isAdded(Object partition) {
+        return source.numberOf(partition) >= initialCount(source.topicOf(partition));
     }
 
     private void pause(Object partition) {
@@ -154,7 +181,8 @@ final class KafkaPositions {
     /** A source finds a new topic seconds after its first records, which {@code latest} would skip. */
     private void noteIfAbsent(String topic) {
         try {
-            if (source.partitionCount(topic) == 0 && KafkaSettings.leavesUnset("auto.offset.reset", source, context)) {
+            if (source.partitionCount(topic) == 0
+                    && (replay != null || KafkaSettings.leavesUnset("auto.offset.reset", source, context))) {
                 recordInitialCount(topic, ABSENT);
             }
         } catch (ReflectiveOperationException unsupported) {
@@ -188,16 +216,24 @@ final class KafkaPositions {
         return counts;
     }
 
-    /** The first snapshot may come before the brokers have responded, and be the last one before a suspension. */
-    void awaitPositionsOnce() {
+    /**
+     * The first snapshot may come before the brokers have responded, and be the last one before a suspension.
+     *
+     * @return false if the snapshot must wait, because it would end a replay that has not begun
+     */
+    boolean awaitPositionsOnce() {
         long start = System.nanoTime();
         while (!hasWaited) {
             if (!source.hasMetadata()) {
                 source.requestMetadata();
             }
             update(Duration.ofMillis(200));
+            if (replay != null && !source.hasMetadata()) {
+                return false;
+            }
             hasWaited = (source.hasMetadata() && paused.isEmpty()) || System.nanoTime() - start > MAX_WAIT_NANOS;
         }
+        return true;
     }
 
     /**

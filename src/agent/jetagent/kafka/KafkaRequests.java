@@ -5,8 +5,6 @@ import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.internal.json.JsonValue;
 import com.hazelcast.jet.Util;
 import com.hazelcast.jet.core.Processor;
-import com.hazelcast.jet.impl.JobExecutionRecord;
-import com.hazelcast.jet.impl.JobRepository;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -20,17 +18,20 @@ import jetagent.patching.JobNotes;
  * one snapshot of one job, so that only a start from that snapshot applies it (docs/decisions/0133-kafka-seek.md).
  */
 public final class KafkaRequests {
-    static final KafkaRequests NONE = new KafkaRequests(Json.object(), null);
+    static final KafkaRequests NONE = new KafkaRequests(Json.object(), null, null);
     /** It grows only with such seeks. */
     private static final Set<Long> EXECUTIONS_WITHOUT_WATERMARKS = ConcurrentHashMap.newKeySet();
 
     /** Null unless this execution applies one. */
     final JsonObject seek;
+    /** The time of {@code spec.startFrom}. It is null once the job has a snapshot. */
+    final JsonObject replay;
 
     private final List<JsonValue> skipped;
 
-    private KafkaRequests(JsonObject requests, JsonObject seek) {
+    private KafkaRequests(JsonObject requests, JsonObject seek, JsonObject replay) {
         this.seek = seek;
+        this.replay = replay;
         skipped = (requests.get("skip") == null
                         ? Json.array()
                         : requests.get("skip").asArray())
@@ -39,13 +40,17 @@ public final class KafkaRequests {
 
     /** Must be called before any processor of the execution restores its state. */
     static KafkaRequests read(Processor.Context context) {
-        JsonValue requests =
-                Duty.KAFKA_SEEK.isEnabled() ? JobNotes.readStamp(context).get("kafka") : null;
+        JsonObject stamp = Duty.KAFKA_SEEK.isEnabled() ? JobNotes.readStamp(context) : Json.object();
+        JsonValue requests = stamp.get("kafka");
         if (requests == null) {
             return NONE;
         }
         JsonObject seek = (JsonObject) requests.asObject().get("moving");
-        KafkaRequests own = new KafkaRequests(requests.asObject(), seek != null && isDue(seek, context) ? seek : null);
+        JsonObject replay = (JsonObject) stamp.get("replay");
+        KafkaRequests own = new KafkaRequests(
+                requests.asObject(),
+                seek != null && isDue(seek, context) ? seek : null,
+                replay != null && replay.get("sinceMillis") != null && startsWithoutState(context) ? replay : null);
         if (own.resetsWatermarks()) {
             EXECUTIONS_WITHOUT_WATERMARKS.add(context.executionId());
         }
@@ -53,13 +58,12 @@ public final class KafkaRequests {
     }
 
     private static boolean isDue(JsonObject seek, Processor.Context context) {
-        if (!Util.idToString(context.jobId()).equals(seek.getString("jobId", ""))) {
-            return false;
-        }
-        JobExecutionRecord record = JobNotes.<JobExecutionRecord>named(
-                        context, JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME)
-                .use(map -> map.get(context.jobId()));
-        return Math.max(-1, record.snapshotId()) == seek.getLong("snapshotId", -1);
+        return Util.idToString(context.jobId()).equals(seek.getString("jobId", ""))
+                && JobNotes.lastSnapshotId(context) == seek.getLong("snapshotId", -1);
+    }
+
+    private static boolean startsWithoutState(Processor.Context context) {
+        return context.jobConfig().getInitialSnapshotName() == null && JobNotes.lastSnapshotId(context) < 0;
     }
 
     /** Whether the stages of this execution must forget the watermarks that they have saved. */

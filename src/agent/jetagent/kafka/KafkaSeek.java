@@ -3,6 +3,7 @@ package jetagent.kafka;
 import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.jet.core.Processor;
 import java.util.Collections;
+import java.util.Set;
 
 /** Finds the position to which a seek moves a partition, and reports the move. */
 final class KafkaSeek {
@@ -40,12 +41,12 @@ final class KafkaSeek {
      * @param from null if the job has no position in the partition
      */
     long target(Object partition, Long from) {
-        long end = offsets.end(partition);
+        Set<Object> only = Collections.singleton(partition);
+        long end = offsets.ends(only).get(partition);
         long requested = request.get("offset") != null
                 ? request.getLong("offset", 0)
-                : offsets.firstSince(partition, request.getLong("timeMillis", 0))
-                        .orElse(end);
-        long target = Math.max(offsets.oldest(partition), Math.min(requested, end));
+                : offsets.firstSince(only, request.getLong("timeMillis", 0)).getOrDefault(partition, end);
+        long target = Math.max(offsets.oldest(only).get(partition), Math.min(requested, end));
         report("moved " + source.describe(partition) + (from == null ? "" : " from offset " + from) + " to offset "
                 + target);
         return target;

@@ -10,9 +10,11 @@ import com.hazelcast.jet.core.Processor;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Method;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import jetagent.common.Fields;
@@ -44,6 +46,7 @@ final class KafkaSource {
     private final Method recordPartition;
     private final Method recordOffset;
     private final Constructor<?> committedOffset;
+    private final Constructor<?> newPartition;
 
     KafkaSource(Processor processor) throws ReflectiveOperationException {
         this.processor = processor;
@@ -60,6 +63,7 @@ final class KafkaSource {
 
         Class<?> api = Fields.find(processor, "consumer").getType();
         Class<?> partition = clientClass(api, "common.TopicPartition");
+        newPartition = partition.getConstructor(String.class, int.class);
         topic = partition.getMethod("topic");
         number = partition.getMethod("partition");
         position = api.getMethod("position", partition, Duration.class);
@@ -113,6 +117,19 @@ final class KafkaSource {
 
     int partitionCount(String name) {
         return offsets.get(name).length;
+    }
+
+    /** Includes the partitions of the other processors. */
+    List<Object> allPartitionsOf(String name) {
+        List<Object> all = new ArrayList<>();
+        try {
+            for (int each = 0; each < partitionCount(name); each++) {
+                all.add(newPartition.newInstance(name, each));
+            }
+        } catch (ReflectiveOperationException impossible) {
+            throw new IllegalStateException(impossible);
+        }
+        return all;
     }
 
     String topicOf(Object partition) {

@@ -84,8 +84,10 @@ final class StreamKafkaP extends ProcessorPatch {
         KafkaTopicIds topicIds = findTopicIds(context);
         if (context.snapshottingEnabled() && Duty.KAFKA_POSITIONS.isEnabled()) {
             KafkaSeek seek = requests.seek == null ? null : new KafkaSeek(requests.seek, source, offsets, context);
+            KafkaReplay replay =
+                    requests.replay == null ? null : new KafkaReplay(requests.replay, source, offsets, context);
             // If this job fails before its first snapshot, the next revision finds its start in the group.
-            positions = new KafkaPositions(source, context, findGaps(topicIds, context), seek, commits::commit);
+            positions = new KafkaPositions(source, context, findGaps(topicIds, context), seek, replay, commits::commit);
         }
         try {
             if (context.snapshottingEnabled() && Duty.KAFKA_COMMITS.isEnabled()) {
@@ -183,8 +185,7 @@ final class StreamKafkaP extends ProcessorPatch {
             return super.saveToSnapshot();
         }
         if (!hasEngineSaved) {
-            positions.awaitPositionsOnce();
-            if (!super.saveToSnapshot()) {
+            if (!positions.awaitPositionsOnce() || !super.saveToSnapshot()) {
                 return false;
             }
             positions.beginSaving();

@@ -14,9 +14,9 @@ public final class AgentMetrics {
     static final String PREFIX = "jetOperator";
     /**
      * The operator asks for a stop and start below its minimum (src/jetcluster/core/model/pods/member-agents.ts).
-     * Version 6 reads only committed records from Kafka.
+     * Version 6 reads only committed records from Kafka. Version 7 starts a job from a time or a detached snapshot.
      */
-    private static final long VERSION = 6;
+    private static final long VERSION = 7;
 
     private AgentMetrics() {}
 

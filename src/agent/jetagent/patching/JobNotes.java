@@ -5,6 +5,7 @@ import com.hazelcast.internal.json.JsonObject;
 import com.hazelcast.jet.RestartableException;
 import com.hazelcast.jet.Util;
 import com.hazelcast.jet.core.Processor;
+import com.hazelcast.jet.impl.JobExecutionRecord;
 import com.hazelcast.jet.impl.JobRepository;
 import com.hazelcast.map.IMap;
 import java.util.function.Function;
@@ -40,6 +41,14 @@ public final class JobNotes<V> {
                 ? null
                 : JobNotes.<String>named(context, "__jet.operator.jobs").use(map -> map.get("job:" + name));
         return stamp == null ? Json.object() : Json.parse(stamp).asObject();
+    }
+
+    /** Returns the ID of the job's own snapshot that an execution starts from, or -1 if the job has taken none. */
+    public static long lastSnapshotId(Processor.Context context) {
+        JobExecutionRecord record = JobNotes.<JobExecutionRecord>named(
+                        context, JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME)
+                .use(map -> map.get(context.jobId()));
+        return record == null ? -1 : Math.max(-1, record.snapshotId());
     }
 
     /** A cluster that takes no writes at the moment must not end the job, which would not need them without the agent. */

@@ -15,6 +15,8 @@ public final class PatchingTasklet extends ProcessorTasklet {
     /** The launcher's ForcedSuspension finds a blocked JDBC sink through this name, and does not search superclasses. */
     final Processor processor;
 
+    private final Processor.Context context;
+
     public PatchingTasklet(
             Processor.Context context,
             ExecutorService executor,
@@ -36,5 +38,12 @@ public final class PatchingTasklet extends ProcessorTasklet {
                 snapshotOutput,
                 isSource);
         this.processor = processor;
+        this.context = context;
+    }
+
+    @Override
+    public void init() {
+        super.init();
+        DetachedStart.applyTo(processor, context);
     }
 }

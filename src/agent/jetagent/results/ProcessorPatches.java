@@ -1,5 +1,6 @@
 package jetagent.results;
 
+import com.hazelcast.jet.JetException;
 import com.hazelcast.jet.core.Processor;
 import com.hazelcast.jet.impl.execution.ProcessorTasklet;
 import com.hazelcast.jet.impl.processor.ProcessorWrapper;
@@ -52,6 +53,7 @@ public final class ProcessorPatches {
                 Duty.KAFKA_GAPS,
                 Duty.KAFKA_SEEK,
                 Duty.KAFKA_TRANSACTIONS,
+                Duty.DETACHED_STARTS,
                 Duty.PATCH_WINDOWS);
     }
 
@@ -65,6 +67,9 @@ public final class ProcessorPatches {
         try {
             return WithoutSavedWatermarks.wrapIfRequested(wrap(processor, context), context);
         } catch (ReflectiveOperationException | RuntimeException | LinkageError unsupported) {
+            if (KafkaPatches.isRequired(processor, context)) {
+                throw new JetException("This version of the Kafka connector cannot start from a time.", unsupported);
+            }
             context.logger().warning("This stage runs without the correction of its results.", unsupported);
             return processor;
         }

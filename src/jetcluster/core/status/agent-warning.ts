@@ -7,7 +7,7 @@ import { jobsWithoutDryRuns } from "../model/jobs/managed-jobs.ts";
 import { runningEngine } from "../model/observed-ledger.ts";
 import {
   agentOf,
-  currentAgentVersion,
+  committedReadsAgentVersion,
   hasAgentBefore,
   lacksJobClassesPatch,
   minimumAgent,
@@ -41,7 +41,7 @@ function describeUnsupportedAgents(context: ClusterContext): string | undefined 
 }
 
 function describeOlderAgents(context: ClusterContext): string | undefined {
-  const pods = context.pods.filter((pod) => hasAgentBefore(context, pod, currentAgentVersion));
+  const pods = context.pods.filter((pod) => hasAgentBefore(context, pod, committedReadsAgentVersion));
   if (pods.length === 0) return undefined;
   return (
     `These members run the agent of an earlier operator: ${formatNames(pods)}. ` +

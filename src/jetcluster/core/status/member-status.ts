@@ -5,7 +5,7 @@ import type { JetClusterStatus, MemberStatus } from "../../../api/jetcluster/jet
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
 import { isJoining, isLiteMember } from "../model/membership/group-members-by-view.ts";
 import type { MemberFacts } from "../model/membership/member-facts.ts";
-import { lacksJobClassesPatch, lacksKafkaPatch } from "../model/pods/member-agents.ts";
+import { lacksJobClassesPatch, lacksKafkaPatch, workingAgentVersion } from "../model/pods/member-agents.ts";
 import { placementInUse } from "../model/pods/pod-zone-and-public-address.ts";
 import { type Assessment, largestView } from "./condition-inputs.ts";
 
@@ -16,6 +16,9 @@ export function memberStatuses(assessment: Assessment): MemberStatus[] {
     const facts = assessment.context.members.find((m) => m.podUid === pod.uid);
     const zone = placementInUse(pod, "zone");
     const publicAddress = placementInUse(pod, "public-address");
+    // A restart of the operator forgets the measurement, but the same member still has the same agent.
+    const earlier = assessment.context.cluster.status?.members?.find(({ uuid }) => facts?.known && uuid === facts.uuid);
+    const agentVersion = workingAgentVersion(assessment.context, pod) ?? earlier?.agentVersion;
     return {
       pod: pod.name,
       ...(pod.address !== undefined && { address: pod.address }),
@@ -29,6 +32,7 @@ export function memberStatuses(assessment: Assessment): MemberStatus[] {
       }),
       ...(lacksJobClassesPatch(assessment.context, pod) && { lacksJobClassesPatch: true }),
       ...(lacksKafkaPatch(assessment.context, pod) && { lacksKafkaPatch: true }),
+      ...(agentVersion !== undefined && { agentVersion }),
     };
   });
 }

@@ -168,6 +168,7 @@ function clusterFacts(
     backupFoundDamage: status?.lastBackupFailure?.reason === "SnapshotIncomplete",
     lacksJobClassesPatch: status?.members?.some((member) => member.lacksJobClassesPatch) === true,
     lacksKafkaPatch: status?.members?.some((member) => member.lacksKafkaPatch) === true,
+    agents: status?.members?.map(({ pod, agentVersion }) => ({ pod, version: agentVersion })),
     memory: status?.memory && {
       members: status.memory.members,
       backupCount: spec.backupCount,

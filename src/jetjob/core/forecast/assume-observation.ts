@@ -85,6 +85,7 @@ function availableCluster(cluster: JetCluster, statefulSet: V1StatefulSet | unde
     hasOperatorImage: true,
     olderJetJobs: 0,
     doubtfulSnapshots: {},
+    agents: cluster.status?.members?.map(({ pod, agentVersion }) => ({ pod, version: agentVersion })),
   };
 }
 

@@ -8,11 +8,13 @@ import { type Rollout, unknownProgram } from "../ledger/ledger.ts";
 import { type JobContext, jobContext, type RolloutContext, snapshotToCheck } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { describeSource } from "../model/program.ts";
-import { describeReplacedState, requestedRevision } from "../model/requested-revision.ts";
+import { describeReplacedState, formatStartTime, requestedRevision } from "../model/requested-revision.ts";
 import { clusterAvailable } from "../plan/checks/cluster-available.ts";
+import { agentsSupportStart, programSuitsStart } from "../plan/checks/start-is-safe.ts";
 import { stateFitsRevision } from "../plan/checks/state-fits-revision.ts";
 import { isDeletedProgram } from "../plan/inherited-state.ts";
 import { planJob } from "../plan/plan.ts";
+import { startTime } from "../plan/replay.ts";
 import type { JobBlocker, JobStep } from "../plan/step/step.ts";
 import { describeSkippedInput } from "../status/connector-warnings.ts";
 import { assumeObservation, type JobForecastInputs, mustFinishFirst } from "./assume-observation.ts";
@@ -24,6 +26,8 @@ export interface PredictedRollout {
   /** `Kept` is the state that the job has now. `Snapshot` replaces that state with `snapshot`. */
   readonly state: "Kept" | "Snapshot" | "Empty";
   readonly snapshot: string | undefined;
+  /** The time from which the Kafka sources of an empty job read. */
+  readonly since?: string;
   /** Whether a running or suspended job is replaced. */
   readonly replacesJob: boolean;
   readonly adoptsJob: boolean;
@@ -75,13 +79,21 @@ function changeWithoutRollout(step: JobStep): JobForecast["change"] {
 /** Runs the checks on the most favorable preparation that the spec allows. */
 function refusalKnownBeforehand(context: RolloutContext): JobBlocker | undefined {
   const guarantee = context.jetJob.spec.config?.processingGuarantee === "None" ? "NONE" : "EXACTLY_ONCE";
-  return stateFitsRevision(context, { vertices: [], guarantee, snapshotIntervalMillis: 0 });
+  const startRisks = [{ stage: "", kind: "KafkaSource" }];
+  const preparation = { vertices: [], guarantee, snapshotIntervalMillis: 0, startRisks } as const;
+  const agents = agentsSupportStart(context, context.rollout.start);
+  return (
+    programSuitsStart(context, preparation) ??
+    stateFitsRevision(context, preparation) ??
+    (agents?.check === "StartNotPossible" ? agents : undefined)
+  );
 }
 
 function describeRollout(context: RolloutContext): PredictedRollout {
   const { ledger, rollout, active } = context;
   const { kind, revision, start } = rollout;
   const withoutSnapshot = snapshotToCheck(ledger, active) === undefined ? "Empty" : "Kept";
+  const sinceMillis = startTime(context, start);
   const stableProgram = ledger.stable && ledger.programs[ledger.stable.hash];
   return {
     kind,
@@ -89,6 +101,7 @@ function describeRollout(context: RolloutContext): PredictedRollout {
     source: describeSource(ledger.programs[revision.hash] ?? {}),
     state: start.kind === "Snapshot" ? "Snapshot" : withoutSnapshot,
     snapshot: start.kind === "Snapshot" ? start.name : undefined,
+    ...(sinceMillis !== undefined && { since: formatStartTime(sinceMillis) }),
     replacesJob: active !== undefined,
     adoptsJob: active !== undefined && ledger.job?.revision.hash === unknownProgram,
     canRollBack: stableProgram !== undefined && kind !== "Rollback" && !isDeletedProgram(context, ledger.stable),

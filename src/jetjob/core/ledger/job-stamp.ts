@@ -34,6 +34,7 @@ const stampSchema = ledgerSchema
     doubtfulStartFrom: true,
     copies: true,
     namedSnapshots: true,
+    replay: true,
   })
   .extend({
     job: ownedJobSchema.omit({ restarts: true, failure: true, restored: true }).extend({ revision }).optional(),
@@ -48,8 +49,8 @@ export type JobStamp = z.output<typeof stampSchema>;
 export type JobStampReading = { readonly kind: "stamp"; readonly stamp: JobStamp } | TooNew;
 
 /** It also holds once the requests are done or withdrawn, because the stamp in the cluster may still have them. */
-export function hasKafkaRequests({ skips, seek }: JobLedger): boolean {
-  return (skips ?? seek) !== undefined;
+export function hasKafkaRequests({ skips, seek, replay }: JobLedger): boolean {
+  return (skips ?? seek ?? replay) !== undefined;
 }
 
 export function formatJobStamp(ledger: JobLedger): string {

@@ -98,7 +98,8 @@ export const ownedJobSchema = z.object({
 /** Where a revision takes its state from. `Current` is the state of the previous job. */
 const startSchema = z.discriminatedUnion("kind", [
   z.object({ kind: z.literal("Current") }),
-  z.object({ kind: z.literal("Empty") }),
+  /** With `sinceMillis`, the Kafka sources begin at that time. */
+  z.object({ kind: z.literal("Empty"), sinceMillis: z.number().optional() }),
   z.object({ kind: z.literal("Snapshot"), name: z.string() }),
 ]);
 
@@ -246,6 +247,7 @@ const historyEntrySchema = z.object({
   revision: revisionSchema.omit({ vertices: true, shape: true, packages: true }),
   source: z.string().optional(),
   startedFrom: z.string().optional(),
+  sinceMillis: z.number().optional(),
   /** The hash of the `spec.startFrom` that the job was submitted for. */
   startFrom: z.string().optional(),
   submittedAt: z.string(),
@@ -315,6 +317,13 @@ export const ledgerSchema = z.object({
   seek: seekSchema.optional(),
   /** The hashes of the values of `spec.kafka.seek` that have begun, newest first. */
   usedSeeks: z.array(z.string()).optional(),
+  /**
+   * Where the Kafka sources of a job begin until it has a snapshot. The agent reads it from the stamp. It stays as an
+   * empty object after another start, so that the stamp's time is withdrawn before that job runs.
+   */
+  replay: z
+    .object({ sinceMillis: z.number().optional(), acceptsDeletedRecords: z.literal(true).optional() })
+    .optional(),
   /** The ID of the last rejected row that the user has agreed to drop. */
   dropRow: z.string().optional(),
   lastError: z

@@ -31,7 +31,7 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
   if (id === undefined) return empty;
   const program = programOf(spec);
   const revision = { number, hash: status.programHash ?? unknownProgram };
-  const startedFrom = revisions.find(({ jobId }) => jobId === id)?.startedFrom;
+  const { startedFrom, replayedFrom } = revisions.find(({ jobId }) => jobId === id) ?? {};
   const programs = revision.hash === programHash(program) ? { [revision.hash]: program } : {};
   return {
     ...empty,
@@ -39,6 +39,7 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
     job: { id, revision, startedFrom, ...(status.phase === "Completed" && { completed: true }) },
     // Applying `startFrom` a second time would discard state, whereas a new token is easy to set.
     usedStartFrom: spec.startFrom && [startFromIdentity(spec.startFrom)],
+    ...(replayedFrom !== undefined && { replay: { sinceMillis: Date.parse(replayedFrom) } }),
     copies: recoverCopies(jetJob, now),
     namedSnapshots: status.snapshotCopies?.filter((name) => labelOfSnapshot(jetJob.metadata.name, name)),
     history: revisions.map((entry) => ({
@@ -46,6 +47,7 @@ export function recoverLedger(jetJob: JetJob, now: Millis): JobLedger {
       revision: entry.jobId === id ? revision : { number: entry.revision, hash: unknownProgram },
       source: entry.source,
       startedFrom: entry.startedFrom,
+      sinceMillis: entry.replayedFrom === undefined ? undefined : Date.parse(entry.replayedFrom),
       submittedAt: entry.submittedAt,
     })),
   };

@@ -62,8 +62,11 @@ export type SnapshotLocation =
   { readonly jobId: string; readonly dataMapIndex: number } | { readonly exported: string };
 
 /** Returns the snapshot that the rollout's revision would start from now, or undefined if it would have no state. */
-export function snapshotToCheck(ledger: JobLedger, active: EngineJob | undefined): SnapshotLocation | undefined {
-  const start = ledger.rollout?.start;
+export function snapshotToCheck(
+  ledger: JobLedger,
+  active: EngineJob | undefined,
+  start = ledger.rollout?.start,
+): SnapshotLocation | undefined {
   if (start?.kind !== "Current") return start?.kind === "Snapshot" ? { exported: start.name } : undefined;
   const own = active?.details?.snapshot;
   if (active && own) return { jobId: active.id, dataMapIndex: own.dataMapIndex };

@@ -76,6 +76,8 @@ export interface ClusterFacts extends ClusterForJobs {
   readonly lacksJobClassesPatch?: boolean;
   /** It comes from the status, and decides only which findings apply and whether a seek is refused. */
   readonly lacksKafkaPatch?: boolean;
+  /** They come from the status. A version is 0 if the agent is off, and undefined until the member has reported it. */
+  readonly agents?: readonly { readonly pod: string; readonly version: number | undefined }[] | undefined;
   /** Absent if the members' heap use is unknown. */
   readonly memory?:
     | { readonly members: readonly MemberHeap[]; readonly backupCount: number; readonly heapPercent: number }
@@ -170,6 +172,7 @@ export interface Preparation {
   readonly guarantee: "NONE" | "AT_LEAST_ONCE" | "EXACTLY_ONCE";
   readonly snapshotIntervalMillis: Millis;
   readonly risks?: readonly RestartRisk[] | undefined;
+  readonly startRisks?: readonly RestartRisk[] | undefined;
   readonly compactClasses?: readonly string[] | undefined;
   readonly xaSink?: true | undefined;
   readonly jarSha256?: string | undefined;

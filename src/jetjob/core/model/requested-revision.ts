@@ -38,7 +38,10 @@ export function requestedRevision(jetJob: JetJob, ledger: JobLedger): RequestedR
   const restartsWithoutState = restarts && current.takesSnapshots === false;
   const keepsState = isSameProgram ? !restartsWithoutState : spec.upgrade.mode === "KeepState";
   const snapshot = startFrom === undefined ? undefined : (imported ?? spec.startFrom?.snapshot);
-  const withoutSnapshot: Start = startFrom === undefined && keepsState ? { kind: "Current" } : { kind: "Empty" };
+  const time = startFrom === undefined ? undefined : spec.startFrom?.time;
+  const since = time !== undefined && { sinceMillis: Date.parse(time) };
+  const withoutSnapshot: Start =
+    startFrom === undefined && keepsState ? { kind: "Current" } : { kind: "Empty", ...since };
   return {
     program,
     hash,
@@ -54,7 +57,12 @@ export function requestedRevision(jetJob: JetJob, ledger: JobLedger): RequestedR
 export function startFromIdentity(startFrom: StartFrom): string {
   // A renamed Secret or an added map must not replace the state with the source's newest copy.
   if (startFrom.copy) return contentHash({ copy: true, token: startFrom.token });
-  return contentHash(startFrom);
+  // A tool may write the same time in another way.
+  return contentHash({ ...startFrom, time: startFrom.time && Date.parse(startFrom.time) });
+}
+
+export function formatStartTime(millis: number): string {
+  return new Date(millis).toISOString().replace(".000Z", "Z");
 }
 
 /** Whether a stable job is to be replaced, and nothing has been tried yet. A refused revision is not pending. */

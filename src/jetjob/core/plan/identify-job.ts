@@ -86,6 +86,8 @@ export function owning(
     revision,
     source: program && describeSource(program),
     startedFrom: job.startedFrom,
+    sinceMillis:
+      job.startedFrom === undefined && revision.hash !== unknownProgram ? ledger.replay?.sinceMillis : undefined,
     startFrom: job.startFrom,
     submittedAt: new Date(submittedAt).toISOString(),
     preparation,

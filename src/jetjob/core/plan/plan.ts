@@ -26,6 +26,7 @@ import {
 import { handleSnapshotRequest } from "./named-snapshots.ts";
 import { recognizeStampedJob } from "./recognize-job.ts";
 import { recordRestore } from "./record-restore.ts";
+import { recordReplayAcceptance } from "./replay.ts";
 import { recordDeletionPolicy } from "./retention.ts";
 import { recordDroppedRow } from "./retrying-sink.ts";
 import { beginRollout, recordRestartRequest } from "./rollout/begin.ts";
@@ -86,7 +87,7 @@ function planWithoutCluster(context: JobContext): JobStep | undefined {
 }
 
 function recordRequests(requested: Pick<JobContext, "jetJob" | "ledger" | "now">): JobStep | undefined {
-  return recordRestartRequest(requested) ?? recordSkippedRecords(requested);
+  return recordRestartRequest(requested) ?? recordSkippedRecords(requested) ?? recordReplayAcceptance(requested);
 }
 
 /** The rules for an available cluster, in order. They first find out what exists, and then compare it with the spec. */

@@ -63,6 +63,7 @@ function withStamp(context: JobContext, stamp: JobStamp): JobLedger {
   return {
     ...ledger,
     ...{ job, saved, sent, rejected, doubtfulStartFrom },
+    replay: stamp.replay ?? ledger.replay,
     rollout: undefined,
     stable: job?.verified && !job.completed ? job.revision : undefined,
     programs: { ...ledger.programs, [hash]: program },

@@ -10,7 +10,7 @@ import type { JobLedger } from "../ledger/ledger.ts";
 import { recoverLedger } from "../ledger/recover-ledger.ts";
 import { deletionPolicyInEffect } from "../model/deletion-policy.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";
-import { isRevisionPending } from "../model/requested-revision.ts";
+import { formatStartTime, isRevisionPending } from "../model/requested-revision.ts";
 import { acceptancesOn } from "../plan/checks/findings-accepted.ts";
 import { isOfDeletedJetJob } from "../plan/inherited-state.ts";
 import { pendingSeek } from "../plan/kafka-requests.ts";
@@ -117,11 +117,12 @@ function describeLedger({
   const packages = job?.revision.packages
     ?.slice(0, statusLimit.jobs)
     .map((name) => truncateText(name, statusLimit.name));
-  const revisions = history.map(({ id, revision, source, startedFrom, submittedAt }) => ({
+  const revisions = history.map(({ id, revision, source, startedFrom, sinceMillis, submittedAt }) => ({
     revision: revision.number,
     jobId: id,
     ...(source !== undefined && { source: truncateText(source, statusLimit.name) }),
     ...(startedFrom !== undefined && { startedFrom }),
+    ...(sinceMillis !== undefined && { replayedFrom: formatStartTime(sinceMillis) }),
     ...(revision.droppedStages && {
       droppedState: truncateText(withoutSecrets(revision.droppedStages.join(", ")), statusLimit.name),
     }),

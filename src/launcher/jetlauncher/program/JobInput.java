@@ -17,7 +17,7 @@ public enum JobInput {
 
     private static final String STREAM_SOURCES =
             "Stream(EventJournal|Kafka|Files|Socket|Jms)P|stream(File|Socket)ProcessorFn|KafkaProcessors";
-    private static final String BATCH_SOURCES =
+    static final String BATCH_SOURCES =
             "HazelcastReaders|Read(Files|Jdbc)P|read(List|Jdbc)ProcessorFn|TestSources.items";
 
     public static JobInput of(Object pipelineOrDag) throws IOException, ReflectiveOperationException {

@@ -20,7 +20,7 @@ import java.util.function.BiFunction;
  * {@code check} methods, its name in {@code findings.ts}, its text in {@code finding-kinds.ts}, and a row in {@code restart-warnings.md}.
  */
 public final class RestartRisks {
-    private static final String KAFKA_SOURCE = "KafkaProcessors|StreamKafkaP";
+    static final String KAFKA_SOURCE = "KafkaProcessors|StreamKafkaP";
     private static final String UNORDERED_CALLS = "AsyncTransformUsingServiceUnorderedP";
     private static final String UPDATING_SINK = "updateMapSupplier|updateMapProcessorFn|updateWithEntryProcessorFn";
 

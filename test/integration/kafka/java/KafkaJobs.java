@@ -1,10 +1,17 @@
 import com.hazelcast.core.Hazelcast;
 import com.hazelcast.jet.Job;
+import com.hazelcast.jet.RestartableException;
 import com.hazelcast.jet.Util;
 import com.hazelcast.jet.aggregate.AggregateOperations;
 import com.hazelcast.jet.config.JobConfig;
 import com.hazelcast.jet.config.ProcessingGuarantee;
+import com.hazelcast.jet.core.Inbox;
+import com.hazelcast.jet.core.Processor;
+import com.hazelcast.jet.core.ProcessorMetaSupplier;
 import com.hazelcast.jet.impl.AbstractJobProxy;
+import com.hazelcast.jet.impl.processor.ProcessorWrapper;
+import com.hazelcast.jet.impl.util.WrappingProcessorMetaSupplier;
+import com.hazelcast.jet.kafka.KafkaProcessors;
 import com.hazelcast.jet.kafka.KafkaSinks;
 import com.hazelcast.jet.kafka.KafkaSources;
 import com.hazelcast.jet.pipeline.*;
@@ -12,9 +19,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.*;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.kafka.clients.admin.*;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.ConfigResource;
@@ -118,6 +130,18 @@ public class KafkaJobs {
                 return System.setProperty("jetoperator." + command[1], command[2]);
             case "copy":
                 return copy(command[1], Long.parseLong(command[2]), Arrays.copyOfRange(command, 3, command.length));
+            case "stamped":
+                return writeWithTimestamps(command[1], Arrays.copyOfRange(command, 2, command.length));
+            case "results":
+                return committedValues(command[1]);
+            case "stepped":
+                return copyInSteps(command[1], command[2], command.length > 3 ? command[3] : null);
+            case "permit":
+                return Stepped.of(command[1]).permits.addAndGet(Integer.parseInt(command[2]));
+            case "failCommit":
+                return Stepped.of(command[1]).failsCommit.getAndSet(true);
+            case "steps":
+                return Stepped.of(command[1]).prepared + " " + Stepped.of(command[1]).read;
             case "cancel":
                 Hazelcast.getAllHazelcastInstances().iterator().next().getJet().getJobs().stream()
                         .filter(job -> !job.getStatus().isTerminal())
@@ -272,6 +296,100 @@ public class KafkaJobs {
                 .setSnapshotIntervalMillis(snapshotMillis)
                 .setSuspendOnFailure(true);
         return Hazelcast.getAllHazelcastInstances().iterator().next().getJet().newJob(pipeline, config).getIdString();
+    }
+
+    /** Writes records, each given as PARTITION:TIMESTAMP:VALUE. */
+    private static Object writeWithTimestamps(String topic, String[] records) {
+        Properties settings = settings("max.in.flight.requests.per.connection=1");
+        try (Producer<Integer, String> producer = new KafkaProducer<>(settings, new IntegerSerializer(), new StringSerializer())) {
+            for (String each : records) {
+                String[] parts = each.split(":", 3);
+                producer.send(new ProducerRecord<>(topic, Integer.valueOf(parts[0]), Long.valueOf(parts[1]), 0, parts[2]));
+            }
+        }
+        return records.length;
+    }
+
+    /** Returns what a read_committed consumer finds in a topic with one partition. */
+    private static Object committedValues(String topic) {
+        Properties settings = settings("isolation.level=read_committed", "fetch.max.wait.ms=20");
+        try (KafkaConsumer<Integer, String> consumer = new KafkaConsumer<>(settings, new IntegerDeserializer(), new StringDeserializer())) {
+            TopicPartition partition = new TopicPartition(topic, 0);
+            consumer.assign(List.of(partition));
+            consumer.seek(partition, 0);
+            List<String> values = new ArrayList<>();
+            long end = consumer.endOffsets(List.of(partition)).get(partition);
+            while (consumer.position(partition) < end) consumer.poll(Duration.ofMillis(50)).forEach(record -> values.add(record.value()));
+            return String.join(",", values);
+        }
+    }
+
+    /** Copies a topic to the topic with the job's name. Each snapshot waits for a permit, with its transaction prepared. */
+    private static String copyInSteps(String name, String topic, String snapshot) {
+        Properties settings = settings("auto.offset.reset=earliest");
+        settings.put("key.deserializer", IntegerDeserializer.class.getName());
+        settings.put("value.deserializer", StringDeserializer.class.getName());
+        settings.put("key.serializer", IntegerSerializer.class.getName());
+        settings.put("value.serializer", StringSerializer.class.getName());
+        ProcessorMetaSupplier sink = KafkaProcessors.<String, Integer, String>writeKafkaP(settings, name, value -> 0, value -> value, true);
+        Pipeline pipeline = Pipeline.create();
+        pipeline.readFrom(KafkaSources.<Integer, String, String>kafka(settings, record -> record.value(), topic))
+                .withoutTimestamps()
+                .setLocalParallelism(1)
+                .filter(value -> Stepped.of(name).read.incrementAndGet() > 0)
+                .setLocalParallelism(1)
+                .writeTo(Sinks.fromProcessor("sink", new WrappingProcessorMetaSupplier(sink, each -> new SteppedSink(each, name))))
+                .setLocalParallelism(1);
+        JobConfig config = new JobConfig()
+                .setName(name)
+                .setProcessingGuarantee(ProcessingGuarantee.EXACTLY_ONCE)
+                .setSnapshotIntervalMillis(200)
+                .setSuspendOnFailure(true)
+                .setInitialSnapshotName(snapshot);
+        return Hazelcast.getAllHazelcastInstances().iterator().next().getJet().newJob(pipeline, config).getIdString();
+    }
+
+    /** The progress of one such job, on a cluster of one member. */
+    static class Stepped {
+        private static final Map<String, Stepped> JOBS = new ConcurrentHashMap<>();
+        final AtomicInteger permits = new AtomicInteger();
+        final AtomicInteger prepared = new AtomicInteger();
+        final AtomicInteger read = new AtomicInteger();
+        final AtomicBoolean failsCommit = new AtomicBoolean();
+
+        static Stepped of(String name) {
+            return JOBS.computeIfAbsent(name, any -> new Stepped());
+        }
+    }
+
+    static class SteppedSink extends ProcessorWrapper {
+        private final Stepped job;
+        private boolean isPrepared;
+        private boolean hasWritten;
+
+        SteppedSink(Processor sink, String name) {
+            super(sink);
+            job = Stepped.of(name);
+        }
+
+        @Override
+        public void process(int ordinal, Inbox inbox) {
+            super.process(ordinal, inbox);
+            hasWritten |= inbox.isEmpty();
+        }
+
+        @Override
+        public boolean snapshotCommitPrepare() {
+            if (!isPrepared && (isPrepared = super.snapshotCommitPrepare())) job.prepared.incrementAndGet();
+            return isPrepared && job.permits.get() >= job.prepared.get();
+        }
+
+        @Override
+        public boolean snapshotCommitFinish(boolean success) {
+            if (hasWritten && job.failsCommit.getAndSet(false)) throw new RestartableException("crash");
+            isPrepared = false;
+            return super.snapshotCommitFinish(success);
+        }
     }
 
     /** Fails on the value "deserializer". For a value that is a URL, it gets the number from there, like a schema from a registry. */

@@ -9,7 +9,7 @@ import type { Mutation } from "./run-history.ts";
 
 export interface HistoryMutant extends Mutation {
   readonly name: string;
-  readonly only: PromiseName | "promisedSaveSucceeds";
+  readonly only: PromiseName | "promisedSaveSucceeds" | "exactlyOnce";
   /** The seed at which the search begins, so that it is short. */
   readonly seed: number;
 }
@@ -64,6 +64,16 @@ export const historyMutants: readonly HistoryMutant[] = [
     only: "promisedSaveSucceeds",
     seed: 29,
     program: { sparesNewestBackup: true },
+  },
+  {
+    name: "the time of a replay does not reach the members",
+    only: "exactlyOnce",
+    seed: 1,
+    planJob: instead((_, step) =>
+      step.kind === "effect" && step.effect.kind === "Submit"
+        ? { ...step, effect: { ...step.effect, ledger: { ...step.effect.ledger, replay: undefined } } }
+        : step,
+    ),
   },
   {
     name: "a question has no command",

@@ -1,5 +1,6 @@
 /** The steps of which a user's history consists, and the generator that combines them. */
 
+import { startFromPatch } from "../../../../src/api/jetjob/start-from.ts";
 import type { Random } from "../../model/random.ts";
 import { type Behavior, programSpec } from "../programs.ts";
 import { failJob } from "../user-actions.ts";
@@ -61,6 +62,14 @@ const addSeekToManifest = (token: string): Step => ({
   act: (user) => user.editManifest("JetJob", seekTo(token)),
 });
 
+const replay = (token: string): Step => ({
+  message: `applies the manifests with a start from a time and the token ${token}`,
+  act(user) {
+    user.editManifest("JetJob", { startFrom: startFromPatch({ time: "2020-01-01T00:00:00Z", token }) });
+    user.apply();
+  },
+});
+
 const breakJob: Step = { message: "lets the job fail", act: ({ world }) => failJob(jobName).act(world) };
 const answer: Step = { message: "follows the status", act: (user) => void followStatus(user) };
 const waitForBackup: Step = {
@@ -106,9 +115,11 @@ export function randomSteps(random: Random): Step[] {
     ],
     () => [waitForBackup, ...Array.from({ length: random.between(0, 3) }, () => stopAndStart).flat()],
   ];
-  return Array.from({ length: random.between(2, 5) }, () => random.pick(episodes)())
+  const steps = Array.from({ length: random.between(2, 5) }, () => random.pick(episodes)())
     .flat()
     .map((step) => (step.seconds === undefined && random.chance(0.3) ? { ...step, seconds: hurry(random) } : step));
+  // A replay can come at any point, also within an episode.
+  return random.chance(0.25) ? steps.toSpliced(random.between(0, steps.length), 0, replay(`${++version}`)) : steps;
 }
 
 const hurry = (random: Random) => random.pick([0, random.between(0, 10), random.between(0, 40)]);

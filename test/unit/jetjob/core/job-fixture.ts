@@ -67,6 +67,7 @@ export const created: JobObservation = {
       awaitingResubmission: [],
     },
     ...{ allowsJetJobs: true, settleMillis: 30_000, hasOperatorImage: true, olderJetJobs: 0, doubtfulSnapshots: {} },
+    agents: [{ pod: "orders-0", version: 7 }],
   },
   engine: {
     ...{ known: true, clusterId: "c1", problem: undefined, stableSince: start - 3_600_000, jobs: [], snapshots: [] },

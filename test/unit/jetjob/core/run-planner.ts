@@ -81,6 +81,7 @@ function endWait(observation: JobObservation, check: JobBlockReason): Change | u
         jobId,
         vertices: ["source", "count"],
         snapshotIntervalMillis: 10_000,
+        startRisks: [{ stage: "source", kind: "KafkaSource" }],
         jarSha256: uploadedChecksum(observation) ?? "a".repeat(64),
       };
       return { engine: { preparation: { ...prepared, guarantee: "EXACTLY_ONCE" } } };

@@ -13,8 +13,8 @@ import type { PodFacts } from "./pod-facts.ts";
  */
 export const minimumAgent = { version: 5, release: "0.7.0" } as const;
 
-/** `VERSION` in src/agent/jetagent/metrics/AgentMetrics.java. */
-export const currentAgentVersion = 6;
+/** The first `VERSION` of AgentMetrics.java that reads only committed records. Later ones add features, which have their own checks. */
+export const committedReadsAgentVersion = 6;
 
 type Facts = Pick<Observation, "pods" | "memory">;
 
@@ -35,6 +35,13 @@ export function hasAgentBefore(facts: Facts, pod: PodFacts, version: number): bo
 export function lacksJobClassesPatch(context: ClusterContext, pod: PodFacts): boolean {
   const isUnpatched = keepsStateOnMemberVolumes(context) || agentOf(context, pod)?.jobClassesPatched === false;
   return isUnpatched && runningEngine(context).line === "platform";
+}
+
+/** Returns 0 unless the agent has all its corrections of jobs, and undefined until the member has been measured. */
+export function workingAgentVersion(context: ClusterContext, pod: PodFacts): number | undefined {
+  if (keepsStateOnMemberVolumes(context)) return 0;
+  const agent = agentOf(context, pod);
+  return agent && (agent.resultsPatched ? (agent.version ?? 0) : 0);
 }
 
 /** Whether a member is known to lack the corrections of Kafka's default settings. HotRestart mode has no agent. */

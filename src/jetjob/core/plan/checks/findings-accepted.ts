@@ -39,10 +39,14 @@ export function openFindings(spec: Acceptances, risks: readonly RestartRisk[] = 
     const { stage, kind, subject = "" } = risk;
     if (!hasText(kind) || isFindingAccepted(spec, risk)) return [];
     const text = findingTexts[kind](subject);
-    const shown = withoutSecrets(stage);
-    const name = (shown === stage && acceptedFinding.safeParse(`${kind}:${stage}`).data) || kind;
-    return [{ ...risk, ...text, name, observed: `the stage "${shown}" ${text.effect}` }];
+    const observed = `the stage "${withoutSecrets(stage)}" ${text.effect}`;
+    return [{ ...risk, ...text, name: findingName(risk), observed }];
   });
+}
+
+/** Returns the narrowest entry of `spec.acceptFindings` that accepts a finding and may be shown. */
+export function findingName({ kind, stage }: RestartRisk): string {
+  return (withoutSecrets(stage) === stage && acceptedFinding.safeParse(`${kind}:${stage}`).data) || kind;
 }
 
 function hasText(kind: string): kind is keyof typeof findingTexts {

@@ -12,6 +12,7 @@ import { heldByCluster } from "../checks/cluster-available.ts";
 import { findingsAccepted } from "../checks/findings-accepted.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
 import { succeedsSameProgram, succeedsSameSettings } from "../checks/same-program.ts";
+import { agentsSupportStart, programSuitsStart } from "../checks/start-is-safe.ts";
 import { droppedStages, stateFitsRevision } from "../checks/state-fits-revision.ts";
 import { uploadLimit } from "../checks/upload-fits.ts";
 import { isDeletedProgram } from "../inherited-state.ts";
@@ -153,11 +154,14 @@ function proceedIfReady(context: RolloutContext, preparation: Preparation): JobS
   const refusal =
     succeedsSameProgram(context, preparation) ??
     findingsAccepted(context, preparation) ??
+    programSuitsStart(context, preparation) ??
     stateFitsRevision(context, preparation) ??
     succeedsSameSettings(context);
   // An acceptance is asked for only once, so it is awaited instead of being replaced by a rollback.
   if (refusal)
     return (acceptedBy(refusal).length === 0 && rollBackIfIdle(context, refusal.observed)) || waitFor(refusal);
+  const outdatedAgents = agentsSupportStart(context, rollout.start);
+  if (outdatedAgents) return waitFor(outdatedAgents);
   const backOff = rollout.failure?.reason === "CopyFailed" ? waitForRetry(context, rollout.failure) : undefined;
   const next = backOff ?? (active && oldJobCanBeCopied(context, active)) ?? acquireLock(context);
   if (next) return next;

@@ -7,7 +7,10 @@ import type { Millis } from "../../../../lib/millis.ts";
 import { stagingKey } from "../../desired/helper-inputs.ts";
 import { nextLedger, type RolloutFailure, type Start, type Submission } from "../../ledger/ledger.ts";
 import { availableMillisSince, type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
+import { formatStartTime } from "../../model/requested-revision.ts";
+import { agentsSupportStart } from "../checks/start-is-safe.ts";
 import { startSnapshotExists } from "../checks/state-fits-revision.ts";
+import { replayOf, startTime } from "../replay.ts";
 import { act, inProgress, type JobStep, normal, record, warning } from "../step/step.ts";
 import { loadMaps } from "./import-copy.ts";
 import { acquireLock } from "./lock.ts";
@@ -32,6 +35,8 @@ export function submit(context: RolloutContext): JobStep {
   if (!preparation || startSnapshotExists(context)) {
     return record(context, backToPreparing(context), "the revision must be prepared again");
   }
+  const outdatedAgents = agentsSupportStart(context, rollout.start);
+  if (outdatedAgents) return record(context, backToPreparing(context), outdatedAgents.observed);
   const waiting = acquireLock(context) ?? loadMaps(context);
   if (waiting) return waiting;
   // A rejected submission would use up the preparation.
@@ -52,16 +57,24 @@ export function submit(context: RolloutContext): JobStep {
     at: timeOf(context),
   };
   const sent = [...(ledger.sent ?? []).slice(-9), submission];
-  const next = nextLedger(ledger, { sent, rollout: { ...rollout, fallback: fallback(context) } });
-  const message = `submitting revision ${revision.number} ${snapshot === undefined ? "without state" : `from ${snapshot}`}`;
+  const replay = replayOf(context, start, preparation);
+  const next = nextLedger(ledger, { sent, replay, rollout: { ...rollout, fallback: fallback(context) } });
+  const message = `submitting revision ${revision.number} ${describeOrigin(snapshot, replay?.sinceMillis)}`;
   return act({ kind: "Submit", ledger: next, submission, preparation }, message, normal("Submitting"));
 }
 
+function describeOrigin(snapshot: string | undefined, sinceMillis: number | undefined): string {
+  if (snapshot !== undefined) return `from ${snapshot}`;
+  return `without state${sinceMillis === undefined ? "" : `, to read Kafka from ${formatStartTime(sinceMillis)} on`}`;
+}
+
 /** Without the old job's state, the stable revision starts as the user asked the new one to. */
-function fallback({ ledger: { saved }, rollout: { start } }: RolloutContext): Start | undefined {
+function fallback(context: RolloutContext): Start | undefined {
+  const { saved } = context.ledger;
+  const { start } = context.rollout;
   if (!saved) return undefined;
   if (saved.snapshot !== undefined) return { kind: "Snapshot", name: saved.snapshot };
-  return start.kind === "Snapshot" ? start : { kind: "Empty" };
+  return start.kind === "Snapshot" ? start : { kind: "Empty", sinceMillis: startTime(context, start) };
 }
 
 /** Returns the submission whose outcome is still unknown. */
