@@ -4189,6 +4189,11 @@ spec:
                       lacksKafkaPatch:
                         type: boolean
                         description: Set if the member lacks the operator's corrections for Kafka jobs with default settings.
+                      agentVersion:
+                        type: integer
+                        description: Version of its agent, or 0 if a correction of jobs is off.
+                        minimum: 0
+                        format: int64
                 views:
                   type: array
                   description: The different member lists (views) that members report. Set only when members disagree, as in a split brain.

@@ -495,7 +495,7 @@ spec:
                   x-kubernetes-list-type: set
                   items:
                     type: string
-                    pattern: ^(BatchSourceInStream|CollectionInKey|DefaultJournalCapacity|DistinctInWindow|GeneratedStream|IngestionTime|JdbcWithoutXa|JournalOfAnotherJob|KafkaStartsAtLatest|KafkaTransactionTimeout|KafkaDefaultTimeout|NonDurableSubscription|OrderedCollectionInState|OvertakingUpdates|PartitionAwareKey|PlainPassword|RandomServerName|RepeatedItems|RepeatedRows|RepeatedUpdates|ShadowedClass|SinkFunctionInJar|SourceWithoutReplay|SourceWithoutSnapshot|StreamingInsert|TimeoutInBacklog|TimestampsAfterSource|TransientField|UndecidedGuarantee|UnkeyedJoin|UnkeyedWindow|UnorderedCalls|UnserializableState|UnsupportedField|IdleKafkaPartition|IdleKafkaPartitionInSql)(:[ -~]+)?$
+                    pattern: ^(BatchSourceInStream|CollectionInKey|DefaultJournalCapacity|DistinctInWindow|GeneratedStream|IngestionTime|JdbcWithoutXa|JournalOfAnotherJob|KafkaStartsAtLatest|KafkaTransactionTimeout|KafkaDefaultTimeout|NonDurableSubscription|OrderedCollectionInState|OvertakingUpdates|PartitionAwareKey|PlainPassword|RandomServerName|RepeatedItems|RepeatedRows|RepeatedUpdates|ShadowedClass|SinkFunctionInJar|SourceWithoutReplay|SourceWithoutSnapshot|StreamingInsert|TimeoutInBacklog|TimestampsAfterSource|TransientField|UndecidedGuarantee|UnkeyedJoin|UnkeyedWindow|UnorderedCalls|UnserializableState|UnsupportedField|DeletedRecords|PartialWindows|SharedConsumerGroup|SharedInput|SharedOutput|SourceWithoutTime|UncheckedStart|IdleKafkaPartition|IdleKafkaPartitionInSql)(:[ -~]+)?$
                     minLength: 1
                     maxLength: 256
                 kafka:
@@ -598,8 +598,8 @@ spec:
                   required:
                     - token
                   x-kubernetes-validations:
-                    - rule: "(has(self.snapshot) ? 1 : 0) + (has(self.copy) ? 1 : 0) + (has(self.empty) && self.empty ? 1 : 0) == 1"
-                      message: "exactly one of snapshot, copy and empty: true must be given"
+                    - rule: "(has(self.snapshot) ? 1 : 0) + (has(self.copy) ? 1 : 0) + (has(self.empty) && self.empty ? 1 : 0) + (has(self.time) ? 1 : 0) == 1"
+                      message: "exactly one of snapshot, copy, time and empty: true must be given"
                   x-kubernetes-map-type: atomic
                   properties:
                     snapshot:
@@ -835,6 +835,13 @@ spec:
                     empty:
                       type: boolean
                       description: Set it to true to start without state.
+                    time:
+                      type: string
+                      description: Starts without state, and [reads each Kafka partition](../guide/kafka.md#replaying-a-topic) from this time on, such as 2026-03-01T08:00:00Z.
+                      format: date-time
+                      pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-][01]\d:[0-5]\d)$
+                      minLength: 1
+                      maxLength: 40
                     token:
                       type: string
                       description: Any text. Change it to start from the same state again.
@@ -1263,6 +1270,11 @@ spec:
                         type: string
                         description: The exported snapshot that it started from, if any.
                         maxLength: 1024
+                      replayedFrom:
+                        type: string
+                        description: The Kafka time that it started from, if any. Windows that begin before it have only the later records.
+                        format: date-time
+                        maxLength: 64
                       droppedState:
                         type: string
                         description: The stages whose state it did not take over, if any.

@@ -16,6 +16,11 @@ export const partOptions = {
   as: { type: "string", value: "OTHER", description: "the map to write to, or the JetJob to name the snapshot after" },
   replace: { type: "boolean", description: "discard the entries that the map has now" },
   "allow-side-effects": { type: "boolean", description: "let the map's MapStore or event journal see the writes" },
+  "original-gone": {
+    type: "boolean",
+    description:
+      "with --job, and --as or --bucket-of: the backed-up job never runs again, so its last output is committed",
+  },
   "bucket-of": bucketOfOption,
 } as const satisfies Options;
 
@@ -25,6 +30,8 @@ export interface RestoredPart {
   readonly as: string;
   readonly replace?: true | undefined;
   readonly allowSideEffects?: true | undefined;
+  /** Set for a job whose original may still run. */
+  readonly isDetached?: true;
 }
 
 const mapFlags = ["replace", "allow-side-effects"] as const;
@@ -40,6 +47,7 @@ export function parseParts(values: Values): RestoredPart[] {
     if (given) throw new UsageError(`--${given} ${problem}`);
   };
   const names = [...new Set(values.map ?? (values.job === undefined ? [] : [values.job]))];
+  if (values.job === undefined) reject(["original-gone"], "needs --job");
   if (values.map === undefined) reject(mapFlags, "needs --map");
   else reject(["job"], "cannot be combined with --map; to restore a job with its maps, use spec.startFrom.copy");
   if (names.length === 0) {
@@ -56,7 +64,9 @@ export function parseParts(values: Values): RestoredPart[] {
       throw new UsageError(
         `invalid map "${as}": names that begin with __ or hz: belong to Hazelcast; set another with --as`,
       );
-    return { kind, name, as, replace: values.replace, allowSideEffects: values["allow-side-effects"] };
+    const isCopy = kind === "job" && (values["bucket-of"] !== undefined || as !== name);
+    const detached = isCopy && !values["original-gone"] && { isDetached: true as const };
+    return { kind, name, as, replace: values.replace, allowSideEffects: values["allow-side-effects"], ...detached };
   });
 }
 

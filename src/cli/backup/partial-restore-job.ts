@@ -13,14 +13,17 @@ import {
   port,
 } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import { namedSnapshot } from "../../api/jetjob/snapshot-request.ts";
+import { detachedSnapshotName } from "../../hazelcast/detached-snapshots.ts";
 import { fullBackupId, type RestoreRequest } from "../../jetcluster/core/model/archive/restore-request-annotation.ts";
 import type { BackupCronJob } from "./helper-kubernetes-job.ts";
 import { jobFromBackupPod, locate } from "./job-from-backup-pod.ts";
 import type { RestoredPart } from "./parse-restored-part.ts";
 
 /** A snapshot's name has the full ID, because the numbers of two clusters' backups overlap. */
-export function targetName({ kind, as }: RestoredPart, copy: RestoreRequest): string {
-  return kind === "map" ? as : namedSnapshot(as, fullBackupId(copy));
+export function targetName({ kind, as, isDetached }: RestoredPart, copy: RestoreRequest): string {
+  if (kind === "map") return as;
+  const snapshot = namedSnapshot(as, fullBackupId(copy));
+  return isDetached ? detachedSnapshotName(snapshot) : snapshot;
 }
 
 /**

@@ -171,7 +171,8 @@ describe("a start from a time", { timeout: 180_000 }, () => {
       "CREATE OR REPLACE MAPPING sums TYPE IMap OPTIONS ('keyFormat'='bigint', 'valueFormat'='bigint')",
     ];
     const ordered = '(SELECT * FROM TABLE(IMPOSE_ORDER(TABLE input, DESCRIPTOR("time"), 5000)))';
-    const statement = `SINK INTO sums SELECT window_end, CAST(SUM(amount) AS BIGINT) FROM TABLE(TUMBLE(${ordered}, DESCRIPTOR("time"), 1000)) GROUP BY window_end`;
+    const windows = `TABLE(TUMBLE(${ordered}, DESCRIPTOR("time"), 1000))`;
+    const statement = `SINK INTO sums SELECT window_end, CAST(SUM(amount) AS BIGINT) FROM ${windows} GROUP BY window_end`;
     const { report } = await rig.prepare({ name: "sums", spec: { sql: { mappings, statement } } });
     expect(report.startRisks?.map(({ kind }) => kind).toSorted()).toEqual(["KafkaSource", "PartialWindows"]);
     await requestReplay("sums", { sinceMillis });

@@ -130,7 +130,9 @@ export class JobHistory {
     const isAtTime = (time: string | undefined) => (time && Date.parse(time)) === deployment.sinceMillis;
     const { initialSnapshot } = deployment;
     return this.unusedStarts.findIndex((start) =>
-      start.copy ? isImported(initialSnapshot) : start.snapshot === initialSnapshot && isAtTime(start.time) && canApply(start),
+      start.copy
+        ? isImported(initialSnapshot)
+        : start.snapshot === initialSnapshot && isAtTime(start.time) && canApply(start),
     );
   }
 }

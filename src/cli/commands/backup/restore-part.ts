@@ -83,9 +83,9 @@ export async function restoreParts(
       `When you have checked the ${others.length > 0 ? "maps" : "map"}, make a backup, so that a recovery does not undo this restore: ${backUp}`,
     );
   }
-  if (first.kind === "job" && (source.otherBucket || requested.as !== requested.name))
+  if (first.isDetached)
     show(
-      "While the original job runs, give the copy's sinks another broker or database, because the state names the original's transactions.",
+      "The snapshot is detached, so its transactions are left to the original job. If that has failed and never runs again, repeat with --original-gone.",
     );
   return 0;
 }
@@ -311,6 +311,6 @@ For an existing JetJob you can run this first, but a manifest that keeps its old
 If its uploaded JAR is gone, also submit that JAR again with the same arguments.
 Without a JetJob, submit the job from that snapshot with the engine's own tools.
 ${decision}The job then repeats its output since the backup. Afterwards, free the snapshot's memory:
-  ${session.plugin(`snapshot ${shellQuote(`jetjob/${part.as}`)} ${fullBackupId(copy)} -n ${namespace} --delete`)}
+  ${session.plugin(`snapshot ${shellQuote(`jetjob/${part.as}`)} ${target.slice(part.as.length + 1)} -n ${namespace} --delete`)}
 `;
 }

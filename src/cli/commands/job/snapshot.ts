@@ -1,5 +1,5 @@
 import {
-  isSnapshotLabel,
+  isLabelFor,
   labelOfSnapshot,
   namedSnapshot,
   snapshotAnnotation,
@@ -35,7 +35,7 @@ The default label is the time in UTC. The copy uses the members' memory until yo
     const action = optionValues.delete ? "delete" : "create";
     if (action === "delete" && given === undefined) throw new UsageError("--delete needs the LABEL of a snapshot");
     const label = given === undefined ? timeLabel(now) : (labelOfSnapshot(name, given) ?? given);
-    if (!isSnapshotLabel(label)) throw new UsageError(`invalid LABEL "${label}": ${snapshotLabelRule}`);
+    if (!isLabelFor(action, label)) throw new UsageError(`invalid LABEL "${label}": ${snapshotLabelRule}`);
     const session = connect();
     const request = `${action}:${label}:${now}`;
     await editJetJob(session, name, (job) => annotationPatch(job, snapshotAnnotation, request));

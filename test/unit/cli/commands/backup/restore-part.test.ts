@@ -84,13 +84,22 @@ test("restores a job from the bucket of another cluster, without the volume", as
     spec: withBucket,
   });
   const { task, pod, printed } = await restore(succeeds, "--job=fraud", "--as=trial", "--bucket-of=-");
-  const target = "trial.backup-3-3333333333333333";
+  const target = "trial.backup-3-3333333333333333.detached";
   expect(task).toMatchObject({ part: "job", name: "fraud", target, place: { location: { prefix: "live/main/" } } });
   expect(pod?.volumes?.map(({ name }) => name)).toEqual(["tmp", "credentials"]);
   expect(printed).toEqual(
-    naming(`startFrom: {snapshot: "${target}"`, "patch jetjob trial", "jetjob/trial backup-3-3333333333333333"),
+    naming(
+      `startFrom: {snapshot: "${target}"`,
+      "patch jetjob trial",
+      "jetjob/trial backup-3-3333333333333333.detached",
+    ),
   );
   expect(printed).toMatch(/manifest, in place of .*\n +startFrom:/);
+});
+
+test("does not detach the copy of a job that is gone", async () => {
+  const { task } = await restore(succeeds, "--job=fraud", "--as=trial", "--original-gone");
+  expect(task).toMatchObject({ target: expect.stringMatching(/^trial\.backup-3-\d+$/) });
 });
 
 test.each([

@@ -59,7 +59,7 @@ describe("a start from a time", () => {
     });
 
     test("gets the acceptance of deleted records", () => {
-      const accepted = runUntil("Resume Resuming", stuck, { spec: { acceptFindings: ["DeletedRecords"] } });
+      const accepted = runUntil("Resume Restarting", stuck, { spec: { acceptFindings: ["DeletedRecords"] } });
       expect(stampedReplay(accepted)).toEqual({ sinceMillis, acceptsDeletedRecords: true });
     });
   });
@@ -105,7 +105,8 @@ describe.each([
   ])("neither touches the old job nor submits with the agents $versions", ({ versions, step }) => {
     const agents = withAgents(...versions);
     expect(nextStep(edit(preparedWith(start, ["KafkaSource"]), agents))).toBe(step);
-    const returned = advance(edit(runUntil("Submit Submitting", stable, start), agents));
+    const withoutHelpers = { observation: { helpers: [] } };
+    const returned = advance(edit(runUntil("Submit Submitting", stable, start), agents, withoutHelpers));
     expect(returned && nextStep(returned)).toBe(step);
   });
 });
