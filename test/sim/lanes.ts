@@ -154,6 +154,12 @@ function faultsForMutant({ faults }: Mutant, seed: number): Faults {
   return seed === 1 ? noFaults : randomHalfOfFaults(createRandom(seed * 31 + 7));
 }
 
-export function mutationOptions({ plan, client, program, agent }: Mutant) {
-  return { ...(plan && { plan }), ...(client && { client }), ...(program && { program }), ...(agent && { agent }) };
+export function mutationOptions({ plan, client, program, agent, tls }: Mutant) {
+  return {
+    ...(plan && { plan }),
+    ...(client && { client }),
+    ...(program && { program }),
+    ...(agent && { agent }),
+    ...(tls && { tls }),
+  };
 }

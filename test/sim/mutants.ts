@@ -11,6 +11,7 @@ import type { JsonPatchOperation, KubeClient } from "../../src/kube/client/clien
 import type { FaultKind } from "./faults.ts";
 import type { ProgramMutation } from "./model/program-mutation.ts";
 import type { AgentMutation } from "./model/termination.ts";
+import type { TlsMutation } from "./model/tls.ts";
 import type { Planner } from "./operator.ts";
 import { fromView, type LedgerView, toView } from "./stored-cluster.ts";
 import type { Workload } from "./workloads.ts";
@@ -27,6 +28,7 @@ export interface Mutant {
   readonly client?: (client: KubeClient) => KubeClient;
   readonly program?: ProgramMutation;
   readonly agent?: AgentMutation;
+  readonly tls?: TlsMutation;
   /** The workloads that can expose the bug, or substrings of their names. */
   readonly workloads: readonly (string | Workload)[];
   /**

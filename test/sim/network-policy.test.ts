@@ -1,4 +1,4 @@
-/** A new cluster on networks that enforce its NetworkPolicy in different ways, or not at all. */
+/** A new cluster without TLS on networks that enforce its NetworkPolicy in different ways, or not at all. */
 
 import { describe, expect, test } from "vitest";
 import { findCondition } from "../../src/api/common/condition-and-blocker-entries.ts";
@@ -29,7 +29,7 @@ import {
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
-const spec: JetClusterSpecInput = { replicas: 3, losslessRestart: { mode: "Archive" } };
+const spec: JetClusterSpecInput = { replicas: 3, losslessRestart: { mode: "Archive" }, tls: { mode: "Disabled" } };
 const restored = { ...spec, restoreFrom: { s3: { bucket: "backups", prefix: "shop/old" } } };
 
 const ready = ({ cluster }: World) => cluster && findCondition(cluster, "Ready");

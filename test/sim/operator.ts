@@ -47,6 +47,7 @@ import type { SharedInformers } from "../../src/runtime/shared-informers.ts";
 import { type ApiServer, namespace } from "./model/api-server.ts";
 import { createLaggingInformer, type Lag, type LaggingInformer } from "./model/informer.ts";
 import type { Timeline } from "./model/timeline.ts";
+import type { TlsModel } from "./model/tls.ts";
 import { Usage } from "./model/usage.ts";
 import { queueDelayMillis, ReconcileLoop } from "./reconcile-loop.ts";
 
@@ -65,6 +66,7 @@ export interface OperatorParts {
   readonly readSplitReport: SplitReportReader;
   readonly postToArchivePod: (path: string) => boolean;
   readonly probePort?: PortProbe | undefined;
+  readonly tls: TlsModel;
   readonly lag: Lag;
   readonly usage?: Usage | undefined;
   readonly hasSnapshotPatch: boolean;
@@ -187,6 +189,7 @@ export class OperatorProcess {
       events: { record: onEvent, drain: () => Promise.resolve() },
       settings: simulatedOperatorSettings,
       probePort: this.#parts.probePort,
+      ...this.#parts.tls.connect(client, caches.configMaps, () => this.alive && this.#parts.onCrash()),
       isLeader: leads,
       enqueue: (_, options) => this.enqueue(options?.afterMillis ?? queueDelayMillis),
       now,

@@ -1,6 +1,7 @@
 /** A JetCluster is deleted without a save, and its manifest is applied again. The new one must not run empty unasked. */
 
 import { describe, expect, test } from "vitest";
+import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { backupActions } from "./backup-user-actions.ts";
@@ -86,7 +87,7 @@ describe.each([
 ])("beside the $replicas pods of a predecessor whose PVC was $pvc, a new cluster", ({ replicas, pvc }) => {
   const withoutSave = { deletion: { graceful: false } };
 
-  async function recreate(network: PluginBehavior): Promise<World> {
+  async function recreate(network: PluginBehavior, more: JetClusterSpecInput = {}): Promise<World> {
     const first = { ...withoutSave, replicas };
     const world = new World({ seed: firstSeed, spec: first, faults: noFaults, invariants, plugin: network });
     world.plugin!.behavior = "drops";
@@ -98,7 +99,7 @@ describe.each([
       world.api.delete("person", resources.persistentVolumeClaims, childNames(clusterName).archiveClaim);
     expect([world.cluster, world.pods.length]).toEqual([undefined, replicas]);
     world.plugin!.behavior = network;
-    world.createCluster({ ...withoutSave, replicas: 3 });
+    world.createCluster({ ...withoutSave, replicas: 3, ...more });
     await world.timeline.advance(300_000);
     return world;
   }
@@ -109,8 +110,13 @@ describe.each([
     expect(ledger).toMatchObject({ quorumBase: 3, defaultResources: { memory: "2Gi", cpu: "100m" } });
   });
 
-  test("is held on a network that ignores its policy", async () => {
-    const { cluster } = await recreate("ignores");
+  test("runs with TLS on a network that ignores its policy", async () => {
+    const { cluster, violation } = await recreate("ignores");
+    expect([violation, cluster?.status?.readyMembers, cluster?.status?.tls?.stage]).toEqual([undefined, 3, "Required"]);
+  });
+
+  test("is held on such a network if it has no TLS", async () => {
+    const { cluster } = await recreate("ignores", { tls: { mode: "Disabled" } });
     expect(cluster?.status?.blockedBy).toMatchObject([{ check: "PolicyNotEnforced" }]);
   });
 });

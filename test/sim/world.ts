@@ -1,6 +1,7 @@
 import { jetClusterResource } from "../../src/api/jetcluster/group-version-resource.ts";
 import type { JetCluster, JetClusterSpec, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { jetClusterSpec } from "../../src/api/jetcluster/jet-cluster.ts";
+import { childNames } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { currentOperation } from "../../src/jetcluster/core/ledger/current-operation.ts";
 import { plan as realPlan } from "../../src/jetcluster/core/plan/plan.ts";
 import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
@@ -40,6 +41,7 @@ import { StatefulSetController } from "./model/stateful-set-controller.ts";
 import type { Subcluster } from "./model/subcluster.ts";
 import { type AgentMutation, createSimTermination } from "./model/termination.ts";
 import { Timeline } from "./model/timeline.ts";
+import { TlsModel, type TlsMutation } from "./model/tls.ts";
 import type { Usage } from "./model/usage.ts";
 import { bindVolumes } from "./model/volumes.ts";
 import { type Coverage, checkedInvariants } from "./omissions.ts";
@@ -63,6 +65,7 @@ export interface WorldOptions extends Coverage {
   readonly client?: (client: KubeClient) => KubeClient;
   readonly program?: ProgramMutation;
   readonly agent?: AgentMutation;
+  readonly tls?: TlsMutation;
   /** Called in order at each step of the archive program and after each write of an operator. */
   readonly onMoment?: (world: World, moment: number) => void;
   /**
@@ -96,6 +99,7 @@ export class World {
   readonly network = new Network();
   readonly engine: Engine;
   readonly plugin: NetworkPlugin | undefined;
+  readonly tls: TlsModel;
   readonly kubelet: Kubelet;
   readonly statefulSetController: StatefulSetController;
   readonly cronJobController: CronJobController;
@@ -210,6 +214,7 @@ export class World {
       (claimUid) => this.volumeOf(claimUid),
     );
     this.plugin = options.plugin && new NetworkPlugin(this, options.plugin);
+    this.tls = new TlsModel(this);
     this.truth = new GroundTruth(this);
     this.archiveTruth = new ArchiveTruth(this);
     this.engine.onJobStart = (job, subcluster) => this.#tell((each) => each.started?.(this, job, subcluster));
@@ -318,6 +323,7 @@ export class World {
       readSplitReport: createSimSplitReports(this.engine),
       termination: createSimTermination(this.engine, this.engineFaults),
       probePort: this.plugin?.probe,
+      tls: this.tls,
       lag,
       usage: this.options.usage,
       hasSnapshotPatch: this.engine.options.hasSnapshotPatch,
@@ -527,10 +533,12 @@ const defaultedSpecs = new WeakMap<JetClusterSpecInput, JetClusterSpec>();
 
 /**
  * True for the write of a child object. This excludes the status, and the planner's effects, which may no longer be
- * needed at the next reconcile.
+ * needed at the next reconcile, and the TLS settings, whose rejection has a condition of its own.
  */
 function isChildWrite({ verb, subresource, ref }: WriteCall): boolean {
-  return verb === "apply" && subresource === undefined && ref.resource !== resources.persistentVolumeClaims;
+  const isExcluded =
+    ref.resource === resources.persistentVolumeClaims || ref.name === childNames(clusterName).tlsConfig;
+  return verb === "apply" && subresource === undefined && !isExcluded;
 }
 
 const memberRemovalSteps: readonly (string | undefined)[] = ["Withdrawing", "Leaving", "Replacing"];

@@ -1,6 +1,7 @@
 import { archiveInvariants } from "./archives.ts";
 import { automaticRestoreInvariants } from "./automatic-restores.ts";
 import { backupInvariants } from "./backups.ts";
+import { defaultTlsInvariants } from "./default-tls.ts";
 import { disruptOnlyWhenSafe } from "./disrupt-only-when-safe.ts";
 import { epochGrowsByOne } from "./epochs.ts";
 import { finishOnlyWhenComplete } from "./finish-only-when-safe.ts";
@@ -60,5 +61,6 @@ export const invariants: readonly Invariant[] = [
   ...automaticRestoreInvariants,
   ...terminationInvariants,
   ...networkInvariants,
+  ...defaultTlsInvariants,
   upgradeAccepted,
 ];

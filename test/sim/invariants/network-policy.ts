@@ -10,9 +10,11 @@ const ledgersOf = (commit: Commit) =>
 
 const noDataOnOpenNetwork: Invariant = {
   name: "noDataOnOpenNetwork",
-  message: "a new cluster admits no clients and restores nothing while the network ignores its NetworkPolicy",
-  committed({ plugin }, commit) {
-    if (plugin?.behavior !== "ignores" || plugin.wasSafeOrAccepted) return undefined;
+  message:
+    "a new cluster without TLS admits no clients and restores nothing while the network ignores its NetworkPolicy",
+  committed({ plugin, tls }, commit) {
+    // noPlainTextOnOpenNetwork covers the clusters that have TLS by default.
+    if (plugin?.behavior !== "ignores" || plugin.wasSafeOrAccepted || tls.wasDefaulted) return undefined;
     const [before, after] = ledgersOf(commit);
     const continues = !after?.operation || after.operation.step === "Loading";
     return before?.operation?.step === "Joining" && continues ? "the members are put to use" : undefined;

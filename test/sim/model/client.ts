@@ -171,6 +171,7 @@ function apply(
     api.change(author, ref.resource, ref.name, ({ metadata: { ownerReferences: _, ...metadata }, ...object }) => ({
       ...object,
       ...(body.spec && { spec: body.spec }),
+      ...("data" in body && { data: body.data }),
       metadata: { ...metadata, labels, annotations, ...(ownerReferences && { ownerReferences }) },
     })) ?? before
   );
