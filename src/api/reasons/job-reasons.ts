@@ -57,7 +57,7 @@ export const jobBlockReasons = {
     meaning:
       "The copy in `spec.startFrom.copy` cannot be read, lacks the job or a map, or does not fit in the members' heaps. Or a listed map has other entries.",
     advice:
-      "Remove the cause that the status names, or correct the field. The operator also tries again by itself. See [Promoting a job](restoring.md#promoting-a-job).",
+      "Remove the cause that the status names, or correct the field. The operator tries again. See [Promoting a job](restoring.md#promoting-a-job).",
   },
   EngineUpgradePending: {
     resolution: "Transient",
@@ -131,7 +131,8 @@ export const jobBlockReasons = {
   Preparing: {
     resolution: "Transient",
     meaning:
-      "A pod is running `main`, checking the SQL or reading `spec.startFrom.copy`, or is retried after a quota, an eviction or a failed pull. The running job is not affected.",
+      "A pod is running `main`, checking the SQL or reading `spec.startFrom.copy`, or is retried after a quota, an eviction or a failed pull. " +
+      "The running job is not affected.",
     advice: "Run `kubectl jet logs jetjob/NAME`.",
   },
   RequestRejected: {

@@ -58,7 +58,7 @@ export function mapsMayBeIncomplete(
     needed: "the end of that load, or your decision to start a job with the maps as they are",
     remedies: [
       { action: "to finish the load, list them in spec.startFrom.copy again" },
-      acceptRisk(jetJob, "clear or check them, and then go on", acceptance),
+      acceptRisk(jetJob, "clear or check them, and then continue", acceptance),
     ],
   };
 }
