@@ -17,6 +17,7 @@ import { benchSave } from "./bench/save.ts";
 import { benchScale } from "./bench/scale/scale.ts";
 import { benchStatus } from "./bench/status.ts";
 import { benchSubmit } from "./bench/submit.ts";
+import { benchTls } from "./bench/tls/tls.ts";
 import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
 
 /**
@@ -27,7 +28,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- backup-latency [--rounds=…] [--workloads=…]`
  * - `npm run bench -- compact [--rounds=…]`
  * - `npm run bench -- downtime [--rounds=…] [--operations=…] [--workloads=…] [--sides=…] [--json=FILE] [--logs=DIRECTORY]`
- * - `npm run bench -- first-start [--against=COMMIT] [--rounds=…]`
+ * - `npm run bench -- first-start [--against=COMMIT] [--rounds=…] [--open]`
  * - `npm run bench -- job-upgrade [--megabytes=…] [--rounds=…] [--members=…] [--json=FILE]`
  * - `npm run bench -- kafka [--rounds=…]`
  * - `npm run bench -- member-faults [--faults=…] [--sides=…]`
@@ -38,9 +39,10 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- save [--against=COMMIT] [--rounds=…] [--workloads=1000x100,1000x100+ttl] [--members=…] [--cpus=…]
  * [--thread-percent=…] [--volume-megabytes=…]`
  * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
- * [--profile=DIRECTORY]`
+ * [--tls=Disabled] [--short] [--profile=DIRECTORY]`
  * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`
  * - `npm run bench -- submit [--rounds=…] [--megabytes=…]`
+ * - `npm run bench -- tls [--rounds=…] [--millis=…] [--workloads=1000x100]`
  */
 const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   archive: benchArchive,
@@ -61,6 +63,7 @@ const benchmarks: Readonly<Record<string, typeof benchArchive>> = {
   scale: benchScale,
   status: benchStatus,
   submit: benchSubmit,
+  tls: benchTls,
 };
 
 const [name = "", ...argv] = process.argv.slice(2);

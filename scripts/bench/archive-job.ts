@@ -20,6 +20,8 @@ export interface JobPaths {
   readonly volume: string;
   /** The bundle of imitated-pod.ts, and its settings. */
   readonly imitation?: Imitation & { readonly module: string };
+  readonly environment?: Readonly<Record<string, string>>;
+  readonly encryption?: TaskInput<"save">["encryption"];
 }
 
 export type JobRun = ArchiveJobResult & Omit<Measured, "output">;
@@ -37,12 +39,14 @@ const imageEnvironment = Object.fromEntries((operatorImageConfig.Env ?? []).map(
  */
 export async function runArchiveJob(
   planned: PlannedTask | TaskInput<"restore-one">,
-  { program, volume, imitation, node = process.execPath }: JobPaths,
+  { program, volume, imitation, node = process.execPath, encryption, environment: own }: JobPaths,
   started?: (child: ChildProcess) => void,
 ): Promise<JobRun> {
   const context = desiredContext({ spec: { losslessRestart: { mode: "Archive", archive: { keep: 1 } } } });
   const task =
-    planned.kind === "restore-one" ? planned : { ...completeTask(context, planned, undefined), directory: volume };
+    planned.kind === "restore-one"
+      ? planned
+      : { ...completeTask(context, planned, undefined), directory: volume, encryption };
   const {
     command = [],
     args = [],
@@ -56,6 +60,7 @@ export async function runArchiveJob(
   const environment = {
     ...imageEnvironment,
     ...Object.fromEntries(env.map(({ name, value }) => [name, value])),
+    ...own,
     PATH: process.env["PATH"],
     ...(imitation && { JET_BENCH_POD: JSON.stringify(imitation), NODE_OPTIONS: `--import=${imitation.module}` }),
   };

@@ -2,7 +2,7 @@ import { join } from "node:path";
 import process from "node:process";
 import { setTimeout } from "node:timers/promises";
 import { createJobControl, type JobControl } from "../../test/integration/archive/jobs.ts";
-import { clusterName, startCluster } from "../../test/integration/engine/members.ts";
+import { clusterName, startCluster, type TestMember } from "../../test/integration/engine/members.ts";
 import { engineVersion } from "./archive-results.ts";
 import { readProcessUsage, runMeasured } from "./measured-process.ts";
 
@@ -15,6 +15,7 @@ const idleCpuMillis = 100;
 
 /** The cluster under measurement. */
 export interface BenchCluster extends AsyncDisposable {
+  readonly members: readonly TestMember[];
   readonly hosts: readonly string[];
   readonly changeState: JobControl["changeState"];
   /** Runs a command on a member. The commands are defined in test/integration/engine/java/TestMember.java. */
@@ -42,6 +43,7 @@ export async function startBenchCluster(
   classPath: readonly string[] = [],
   subnet = network,
   heap = "4g",
+  javaOptions: readonly string[] = [],
 ): Promise<BenchCluster> {
   const cluster = await startCluster({
     version: engineVersion,
@@ -50,7 +52,7 @@ export async function startBenchCluster(
     heap,
     network: subnet,
     // Use the JVM's default compilers and garbage collector, and a heap that does not have to grow.
-    javaOptions: [`-Xms${heap}`],
+    javaOptions: [`-Xms${heap}`, ...javaOptions],
     // The ratios are valid on a busy machine too, where three members can take longer to start than the tests allow.
     startMillis: 600_000,
   });
@@ -71,6 +73,7 @@ export async function startBenchCluster(
   };
   return {
     rest,
+    members: cluster.members,
     hosts,
     changeState: jobs.changeState,
     command,

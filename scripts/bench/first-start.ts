@@ -1,5 +1,7 @@
 import { parseArgs } from "node:util";
 import { up } from "../../test/cluster/cluster.ts";
+import { nodeProcesses } from "../../test/cluster/holder.ts";
+import { nodePlans } from "../../test/cluster/paths.ts";
 import { injectSidecars } from "../../test/e2e/support/kubernetes/sidecar-injector.ts";
 import { newestEngine as version } from "../../test/e2e/support/members/engines.ts";
 import { disposableSpec, testedCluster } from "../../test/e2e/support/members/jet-clusters.ts";
@@ -12,11 +14,13 @@ const name = "first-start";
 
 /**
  * Times a new cluster of three members from its creation until it is `Ready`, with and without the proxies of a mesh.
+ * With `--open`, there is no mesh, and the network ignores policies for this checkout only.
  * @throws RangeError for an invalid argument
  */
 export async function benchFirstStart(argv: readonly string[], signal: AbortSignal): Promise<void> {
   const options = {
     against: { type: "string", default: "835acd9c" },
+    open: { type: "boolean", default: false },
     rounds: { type: "string", default: "3" },
   } as const;
   const { values } = parseArgs({ args: [...argv], options });
@@ -28,7 +32,12 @@ export async function benchFirstStart(argv: readonly string[], signal: AbortSign
     for (const side of ["this checkout", values.against]) {
       await (side === values.against ? switchToRelease(installation, side) : switchToCurrent(installation));
       await operator.leads();
-      console.log(`${side}: ${await timeStarts(rounds, signal)}`);
+      if (values.open && side !== values.against) {
+        await nodeProcesses(nodePlans[0]).stop("network-policies");
+        const enforcePolicies = () => up({}, console.error);
+        console.log(`${side}, on an open network: ${await timeStarts(rounds, signal).finally(enforcePolicies)}`);
+      } else console.log(`${side}: ${await timeStarts(rounds, signal)}`);
+      if (values.open) continue;
       const removeInjector = await injectSidecars(namespace, () => ({ kind: "native", startSeconds: 3 }));
       console.log(`${side}, behind a mesh: ${await timeStarts(rounds, signal).finally(removeInjector)}`);
     }

@@ -15,6 +15,7 @@ export interface ApiServerOptions {
    * manager is started.
    */
   readonly controllers?: readonly string[];
+  readonly controllerArguments?: readonly string[];
   readonly extraArguments?: readonly string[];
 }
 
@@ -126,7 +127,10 @@ async function createProcesses(
       controllers.length === 0
         ? undefined
         : managedProcess(
-            controllerManagerArguments(writeKubeconfig(directory, ca, "controller-manager", url), ca, controllers),
+            [
+              ...controllerManagerArguments(writeKubeconfig(directory, ca, "controller-manager", url), ca, controllers),
+              ...(options.controllerArguments ?? []),
+            ],
             join(logs, "kube-controller-manager.log"),
           ),
   };

@@ -10,7 +10,7 @@ import { type KubeObject, resources } from "../../../src/kube/resource-types.ts"
 import { until } from "../../../test/cluster/run.ts";
 import { startBackups } from "./scale-backups.ts";
 import { FakeNode } from "./scale-node.ts";
-import type { Latency } from "./scale-results.ts";
+import type { Latency, ScaleTask } from "./scale-results.ts";
 
 const namespace = "default";
 const clusterNameAt = (index: number) => `bench-${index}`;
@@ -36,7 +36,7 @@ interface ScaleClusters {
 
 export async function createScaleClusters(
   kubeconfig: string,
-  jobs: number,
+  { jobs, tls }: Pick<ScaleTask, "jobs" | "tls">,
   signal: AbortSignal,
 ): Promise<ScaleClusters> {
   const client = createKubeClient({
@@ -96,7 +96,7 @@ export async function createScaleClusters(
           apiVersion: jetClusterKind.apiVersion,
           kind: jetClusterKind.kind,
           metadata: { name: clusterNameAt(index), namespace },
-          spec: {},
+          spec: { tls: { mode: tls } },
         };
         const ref = { resource: jetClusterResource, namespace, name: "" };
         return client.create(ref, body, { fieldManager: "person" });

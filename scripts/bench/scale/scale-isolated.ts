@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
+import { setTimeout as pause } from "node:timers/promises";
 import { run } from "../../../test/cluster/run.ts";
 import { startTestApiServer } from "../../../test/integration/api-server.ts";
 import { createScaleClusters } from "./scale-clusters.ts";
@@ -10,6 +11,7 @@ import {
   auditPolicy,
   type Cost,
   costMeter,
+  isIdle,
   operatorProcess,
   operatorUser,
   waitForInitialReconciles,
@@ -25,7 +27,7 @@ const { clusters: count, program, node, nodeOptions, crd, memoryMiB, profile } =
 
 const minute = 60_000;
 /** A phase is over once the operator has sent only Lease requests for this long. */
-const idleThresholdMillis = 15_000;
+const idleThresholdMillis = task.isShort ? 0 : 15_000;
 const idleSampleMillis = 5_000;
 const steadyStateMillis = Number(task.restSeconds) * 1_000;
 
@@ -51,6 +53,8 @@ const server = await startTestApiServer({
   controllers: ["statefulset", "serviceaccount", "persistentvolume-binder", "cronjob", "job", "garbage-collector"].map(
     (name) => `${name}-controller`,
   ),
+  // With the default of 20 requests a second, the StatefulSet controller would set the pace.
+  controllerArguments: ["--kube-api-qps=500", "--kube-api-burst=500"],
   extraArguments: [
     ...[`--audit-policy-file=${join(directory, "audit-policy.yaml")}`, `--audit-log-path=${auditLog}`],
     ...["--audit-log-maxsize=0", "--audit-log-mode=batch", "--audit-log-batch-max-wait=1s"],
@@ -64,13 +68,13 @@ try {
   const storageClass = join(directory, "storage-class.yaml");
   writeFileSync(storageClass, delayedBindingStorageClass);
   await server.kubectl(["create", "-f", crd, "-f", storageClass]);
-  const clusters = await createScaleClusters(server.kubeconfig, task.jobs, stopping.signal);
+  const clusters = await createScaleClusters(server.kubeconfig, task, stopping.signal);
   const phases: Phase[] = [];
   const costNow = costMeter(operator, auditLog);
 
   /** Waits until the operator is idle and returns the cost until then. The audit log lags by one second. */
   const waitUntilIdle = async (): Promise<Cost> => {
-    const all: Cost[] = [];
+    const all = [costNow()];
     let idleMillis = 0;
     while (idleMillis < idleThresholdMillis) {
       await new Promise((resolve) => setTimeout(resolve, idleSampleMillis));
@@ -78,7 +82,7 @@ try {
       if (operator.pid === undefined) throw new Error(`the operator has ended: ${operator.logTail()}`);
       const cost = costNow();
       all.push(cost);
-      idleMillis = Object.keys(cost.requests).length > 0 ? 0 : idleMillis + idleSampleMillis;
+      idleMillis = isIdle(cost) ? idleMillis + idleSampleMillis : 0;
     }
     return sumCosts(all);
   };
@@ -105,25 +109,25 @@ try {
   await clusters.allReady(count, 120 * minute);
   const seconds = (Date.now() - began) / 1_000;
   const untilReady = costNow();
+  record({ name: "coming up", seconds, ...untilReady });
   // During this time, the operator still polls new PVCs and opens its pooled connections.
-  await new Promise((resolve) => setTimeout(resolve, minute));
-  const settling = sumCosts([costNow(), await waitUntilIdle()]);
-  record({ name: "coming up", seconds, ...sumCosts([settling, untilReady]), cpuSeconds: untilReady.cpuSeconds });
-  record({ name: "settling", seconds: (Date.now() - began) / 1_000 - seconds, ...settling, requests: {}, writes: 0 });
+  if (!task.isShort) await phase("settling", () => pause(minute, undefined));
   await phase("a backup of each", () => clusters.backUp(count).then(() => undefined));
   await wait("at rest", steadyStateMillis);
-  await phase("edits", () => clusters.edit(Math.min(count, 50), "one by one"));
-  await phase("100 edits at once", () => clusters.edit(Math.min(count, 100), "at once"));
-  await phase("restart", async () => {
-    await operator.stop();
-    operator.start();
-    await waitForInitialReconciles(count);
-    return undefined;
-  });
-  await phase("a node lost", async () => {
-    await clusters.loseNode(Math.min(count, 100));
-    return undefined;
-  });
+  if (!task.isShort) {
+    await phase("edits", () => clusters.edit(Math.min(count, 50), "one by one"));
+    await phase("100 edits at once", () => clusters.edit(Math.min(count, 100), "at once"));
+    await phase("restart", async () => {
+      await operator.stop();
+      operator.start();
+      await waitForInitialReconciles(count);
+      return undefined;
+    });
+    await phase("a node lost", async () => {
+      await clusters.loseNode(Math.min(count, 100));
+      return undefined;
+    });
+  }
   writeFileSync(task.resultsPath, JSON.stringify(phases));
 } catch (error) {
   console.error(`the end of the operator's log:\n${operator.logTail()}`);

@@ -1,11 +1,12 @@
 import type { V1Pod } from "@kubernetes/client-node";
-import { label, managedBy } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { annotation, label, managedBy } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { createInformer } from "../../../src/kube/cache/informer.ts";
 import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { NotFoundError } from "../../../src/kube/errors.ts";
 import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
 import { finishedBackup } from "./scale-backups.ts";
 import { FakeEngines } from "./scale-members.ts";
+import { readTlsFiles } from "./scale-tls.ts";
 
 /** The address range of the members. The whole range is routed to this machine. */
 export const podRange = "10.78.0.0/16";
@@ -22,6 +23,8 @@ export class FakeNode {
   readonly #client: KubeClient;
   readonly #engines: FakeEngines;
   readonly #addresses = new Map<string, string>();
+  /** By cluster. The version is the annotation with which the operator asks for current files. */
+  readonly #mounts = new Map<string, { readonly version: string; readonly done: Promise<void> }>();
   #used = 0;
   #lost: (pod: string) => boolean = () => false;
   #failure: unknown;
@@ -77,7 +80,8 @@ export class FakeNode {
       this.#addresses.delete(uid);
       return this.#client.delete({ resource: resources.pods, namespace, name }, { gracePeriodSeconds: 0 });
     }
-    if (address !== undefined || this.#lost(name)) return;
+    if (address !== undefined) return this.#mountTlsFiles(pod, cluster);
+    if (this.#lost(name)) return;
     const next = podAddressAt(this.#used++);
     this.#addresses.set(uid, next);
     const target = { apiVersion: "v1", kind: "Node", name: "stand-in" };
@@ -87,8 +91,21 @@ export class FakeNode {
       subresource: "binding",
     });
     if (labels?.[label.archiveOf]) return this.#setStatus(pod, finishedBackup(pod, next));
+    await this.#mountTlsFiles(pod, cluster);
     this.#engines.join(cluster, next);
     await this.#tell(pod, next, true);
+  }
+
+  async #mountTlsFiles({ metadata: { namespace = "", annotations = {} } }: Pod, cluster: string): Promise<void> {
+    if (annotations[annotation.tls] === undefined) return;
+    const version = annotations[annotation.filesChangedAt] ?? "";
+    const last = this.#mounts.get(cluster);
+    if (last && (version === "" || version === last.version)) return last.done;
+    const done = readTlsFiles(this.#client, namespace, cluster).then((files) =>
+      this.#engines.applyTlsFiles(cluster, files),
+    );
+    this.#mounts.set(cluster, { version, done });
+    return done;
   }
 
   async #tell(pod: Pod, podIP: string, ready: boolean): Promise<void> {

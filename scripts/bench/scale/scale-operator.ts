@@ -88,7 +88,11 @@ export interface Cost {
   readonly peakMB: number;
 }
 
-const isWrite = (request: string) => !/^(get|list) /.test(request);
+const dryRun = "dry-run";
+const isWrite = (request: string) => !["get", "list", dryRun].includes(request.split(" ")[0] ?? "");
+
+/** Even an idle operator looks for deleted Secrets, with dry runs. */
+export const isIdle = ({ requests }: Cost) => Object.keys(requests).every((kind) => kind.startsWith(dryRun));
 
 /** Returns a function that reads the process usage and the audit log, and reports the cost since its previous call. */
 export function costMeter(operator: ManagedProcess, auditLog: string): () => Cost {
@@ -108,7 +112,8 @@ export function costMeter(operator: ManagedProcess, auditLog: string): () => Cos
     const lines = added.toString().split("\n").slice(0, -1);
     const requests: Record<string, number> = {};
     for (const line of lines) {
-      const { verb, objectRef } = JSON.parse(line) as AuditEvent;
+      const { objectRef, requestURI, ...event } = JSON.parse(line) as AuditEvent;
+      const verb = requestURI.includes("dryRun=") ? dryRun : event.verb;
       if (verb === "watch" || !objectRef || objectRef.resource === "leases") continue;
       const kind = [verb, objectRef.resource, objectRef.subresource].filter((word) => word !== undefined).join(" ");
       requests[kind] = (requests[kind] ?? 0) + 1;
@@ -123,6 +128,7 @@ export function costMeter(operator: ManagedProcess, auditLog: string): () => Cos
 
 interface AuditEvent {
   readonly verb: string;
+  readonly requestURI: string;
   readonly objectRef?: { readonly resource: string; readonly subresource?: string };
 }
 

@@ -11,6 +11,9 @@ export interface ScaleTask {
   readonly nodeOptions: readonly string[];
   /** Number of jobs running in each cluster. */
   readonly jobs: number;
+  readonly tls: "Required" | "Disabled";
+  /** Whether to measure only the creation, the backups and the rest, without waiting in between. */
+  readonly isShort: boolean;
   readonly memoryMiB: number;
   readonly restSeconds: number;
   /** Directory for the operator's CPU profiles, one per operator start. Profiling adds some CPU cost. */
@@ -27,10 +30,7 @@ export interface Latency {
 
 export interface Phase extends Cost {
   readonly name: string;
-  /**
-   * Time until the phase reached its goal. Cost is counted further, until writes stop, except for the CPU time of
-   * `coming up`.
-   */
+  /** Time until the phase reached its goal. Except in `coming up`, cost is counted further, until writes stop. */
   readonly seconds: number;
   readonly latency?: Latency;
 }

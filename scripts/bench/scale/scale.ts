@@ -30,6 +30,8 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
     options: {
       clusters: { type: "string", default: "100" },
       jobs: { type: "string" },
+      tls: { type: "string", default: "Required" },
+      short: { type: "boolean", default: false },
       memory: { type: "string", default: "256" },
       rest: { type: "string", default: "60" },
       against: { type: "string" },
@@ -38,13 +40,17 @@ export async function benchScale(argv: readonly string[], signal: AbortSignal): 
     },
   });
   const clusters = parsePositiveInteger("clusters", values.clusters);
+  const { tls } = values;
+  if (tls !== "Required" && tls !== "Disabled") throw new RangeError(`--tls "${tls}": must be Required or Disabled`);
   const common = {
+    tls,
+    isShort: values.short,
     clusters,
     jobs: values.jobs === undefined ? 0 : parsePositiveInteger("jobs", values.jobs),
     memoryMiB: parsePositiveInteger("memory", values.memory),
     restSeconds: parsePositiveInteger("rest", values.rest),
     ...(values.profile !== undefined && { profile: resolve(values.profile) }),
-  };
+  } as const;
   if (process.getuid?.() !== 0) throw new RangeError("this benchmark needs root, to limit the operator's memory");
   await ensureBinaries(["kubernetes", "etcd"], console.error);
   const directory = mkdtempSync(join(tmpdir(), "bench-scale-"));
