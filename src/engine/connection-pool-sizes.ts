@@ -18,6 +18,20 @@ export function connectionPoolSizes(limits = readProcessLimits()): { readonly he
   return { health: Math.floor(0.6 * files), jobs: Math.floor(0.2 * files) };
 }
 
+/** The operator's memory, from `npm run bench -- scale`. */
+const bytesOf = { process: 125e6, cluster: 125e3, tlsConnection: 65e3 };
+/** This is enough for a few clusters even under a limit that the estimate exceeds. */
+const minTlsConnections = 32;
+
+/**
+ * Returns how many TLS connections the pools may keep. They get half of the memory that the clusters leave.
+ * @param memoryBytes the limit of the process, or 0 if it has none
+ */
+export function tlsConnectionLimit(memoryBytes: number, clusters: number): number {
+  const free = (memoryBytes || Number.POSITIVE_INFINITY) - bytesOf.process - clusters * bytesOf.cluster;
+  return Math.max(minTlsConnections, Math.floor(free / 2 / bytesOf.tlsConnection));
+}
+
 function readProcessLimits(): string {
   try {
     return readFileSync("/proc/self/limits", "utf8");

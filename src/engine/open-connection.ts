@@ -7,19 +7,12 @@ import { readFileSync } from "node:fs";
 import { connect, type OnReadOpts, type Socket } from "node:net";
 import { join } from "node:path";
 import process from "node:process";
-import {
-  type ConnectionOptions,
-  checkServerIdentity,
-  connect as connectWithTls,
-  createSecureContext,
-  type SecureContext,
-} from "node:tls";
+import { type ConnectionOptions, checkServerIdentity, connect as connectWithTls, type TLSSocket } from "node:tls";
 import { tlsVariables } from "../hazelcast/agent/tls-variables.ts";
 import type { MemberAddress } from "./allowed-address-policy.ts";
+import { acquireContext, type ClientCertificates } from "./tls-contexts.ts";
 
-export interface ClientTls {
-  /** The client's certificate, and the CAs that it trusts. */
-  readonly secureContext: SecureContext;
+export interface ClientTls extends ClientCertificates {
   /** The DNS name that the member's certificate must have. */
   readonly servername: string;
 }
@@ -33,11 +26,8 @@ let mounted: ClientTls | undefined;
 function fromEnvironment(): ClientTls | undefined {
   const { [tlsVariables.directory]: directory, [tlsVariables.serverName]: servername = "" } = process.env;
   if (directory === undefined) return undefined;
-  const read = (file: string) => readFileSync(join(directory, file));
-  mounted ??= {
-    secureContext: createSecureContext({ cert: read("tls.crt"), key: read("tls.key"), ca: read("ca.crt") }),
-    servername,
-  };
+  const read = (file: string) => readFileSync(join(directory, file), "utf8");
+  mounted ??= { cert: read("tls.crt"), key: read("tls.key"), ca: [read("ca.crt")], servername };
   return mounted;
 }
 
@@ -47,6 +37,8 @@ let lookUpTls: TlsLookup = fromEnvironment;
 export function chooseTlsWith(lookup: TlsLookup): void {
   lookUpTls = lookup;
 }
+
+export const usesTls = (address: MemberAddress): boolean => lookUpTls(address) !== undefined;
 
 /** With this name, a member presents the operator's certificate instead of the user's (src/tls/jettls/CertificateChoice.java). */
 function askForIssuedCertificate({ servername }: ClientTls): ConnectionOptions {
@@ -60,7 +52,33 @@ function askForIssuedCertificate({ servername }: ClientTls): ConnectionOptions {
 export function openConnection(address: MemberAddress, onread?: OnReadOpts): Socket {
   const options = { host: address.host, port: address.port, ...(onread && { onread }) };
   const tls = lookUpTls(address);
-  return tls
-    ? connectWithTls({ ...options, ...tls, ...askForIssuedCertificate(tls), rejectUnauthorized: true }).setNoDelay()
-    : connect({ ...options, noDelay: true });
+  return tls ? openWithTls(options, tls) : connect({ ...options, noDelay: true });
+}
+
+/**
+ * A resumed session needs less than half the CPU time. It skips the check of the member's certificate, so it is offered
+ * only with the credentials that made that check. Only a full handshake replaces it, so it ends with its first ticket.
+ */
+const sessions = new WeakMap<ClientTls, Map<string, Buffer>>();
+/** Replaced pods leave their addresses behind. */
+const maxSessionsPerCluster = 32;
+
+function openWithTls(options: MemberAddress, tls: ClientTls): TLSSocket {
+  const byHost = sessions.getOrInsertComputed(tls, () => new Map());
+  const { secureContext, release } = acquireContext(tls);
+  const session = byHost.get(options.host);
+  const socket = connectWithTls({
+    ...options,
+    secureContext,
+    session,
+    ...askForIssuedCertificate(tls),
+    rejectUnauthorized: true,
+  });
+  const remember = (verified: Buffer) => {
+    byHost.delete(options.host);
+    const [oldest = ""] = byHost.set(options.host, verified).keys();
+    if (byHost.size > maxSessionsPerCluster) byHost.delete(oldest);
+  };
+  socket.once("secureConnect", () => socket.isSessionReused() || socket.once("session", remember));
+  return socket.once("close", release).setNoDelay();
 }

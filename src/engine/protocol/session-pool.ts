@@ -1,5 +1,6 @@
 import type { MemberAddress } from "../allowed-address-policy.ts";
 import { connectionPoolSizes } from "../connection-pool-sizes.ts";
+import { mayStayOpen } from "../kept-tls-connections.ts";
 import { type OpenSession, withSession } from "./authenticated-session.ts";
 import { NoAnswerError } from "./errors.ts";
 
@@ -41,7 +42,7 @@ function createSessionPool(maxIdle: number): SessionPool {
   const idleAt = (key: string) => idle.get(key) ?? [];
   const keep = (key: string, clusterName: string, { connection, session }: OpenSession) => {
     const isFull = idleCount >= maxIdle || idleAt(key).length >= maxIdlePerMember;
-    if (isFull || draining.has(key) || !connection.socket.writable) return false;
+    if (isFull || draining.has(key) || !connection.socket.writable || !mayStayOpen(connection.socket)) return false;
     const remove = () => {
       clearTimeout(timer);
       connection.socket.off("close", remove);

@@ -2,7 +2,8 @@ import { Agent, type RequestOptions, request } from "node:http";
 import type { Socket } from "node:net";
 import type { AddressPolicy, MemberAddress } from "../allowed-address-policy.ts";
 import { connectionPoolSizes } from "../connection-pool-sizes.ts";
-import { openConnection } from "../open-connection.ts";
+import { hasRoomForTls, mayStayOpen } from "../kept-tls-connections.ts";
+import { openConnection, usesTls } from "../open-connection.ts";
 import { type HttpLimits, type HttpReply, handleResponse, requestHeaders } from "./send-one-http-request.ts";
 
 /**
@@ -59,13 +60,14 @@ export function createHttpPool(
   };
   setInterval(() => {
     for (const [key, member] of members) {
-      if (!member.wasUsed) forget(key);
+      if (!member.wasUsed || member.connection?.mayStayOpen() === false) forget(key);
       member.wasUsed = false;
     }
   }, idleMillis).unref();
   return {
     get(address, path) {
       let member = members.get(addressKey(address));
+      if (!member?.connection && !hasRoomForTls() && usesTls(address)) return undefined;
       if (!member) {
         if (members.size >= maxConnections || addresses.refusal(address)) return undefined;
         member = { connection: undefined, wasUsed: true, failures: 0, suspendedUntil: 0 };
@@ -136,6 +138,7 @@ class PooledConnection {
     this.#limits = limits;
     const close = () => this.close();
     this.#socket = openConnection(address);
+    this.mayStayOpen();
     this.#socket.on("error", close).on("close", close);
     // Data that arrives between requests must not be mistaken for the next response.
     this.#socket.on("data", () => this.#pending.length === 0 && close());
@@ -143,6 +146,11 @@ class PooledConnection {
 
   get isOpen(): boolean {
     return this.#socket.writable;
+  }
+
+  /** Also counts the connection among those that are kept. */
+  mayStayOpen(): boolean {
+    return mayStayOpen(this.#socket);
   }
 
   get(path: string): Promise<HttpReply | undefined> | undefined {

@@ -1,7 +1,10 @@
 /** Connects the JetCluster controller to the manager, the real engine clients and the system clock. */
 
+import process from "node:process";
+import { tlsConnectionLimit } from "../../engine/connection-pool-sizes.ts";
 import { createTerminationClient } from "../../engine/instruct-terminating-member.ts";
 import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
+import { limitKeptTlsConnections } from "../../engine/kept-tls-connections.ts";
 import { createMarkerClient } from "../../engine/maps/partition-markers.ts";
 import { createHeapClient } from "../../engine/metrics/heap-client.ts";
 import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
@@ -93,11 +96,13 @@ function enqueueClustersWithJetJobs({ jetClusters }: Caches, enqueue: Controller
 /** The connections of the JetJob controller get their certificates from here too. */
 function tlsSource(
   { client, config, logger }: ControllerContext,
-  { pods, configMaps }: Caches,
+  { pods, configMaps, jetClusters }: Caches,
   rootKey: RootKeySource,
 ): TlsSource {
   const credentials = createOperatorCredentials(pods);
   chooseTlsWith(credentials.lookUp);
+  const memoryBytes = process.constrainedMemory();
+  limitKeptTlsConnections(() => tlsConnectionLimit(memoryBytes, jetClusters.size));
   return createTlsSource({
     client,
     log: logger,

@@ -4,7 +4,7 @@ import { randomUUID, X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { type ConnectionOptions, createSecureContext } from "node:tls";
+import nodeTls, { type ConnectionOptions, type TLSSocket } from "node:tls";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { chooseTlsWith, openConnection } from "../../../src/engine/open-connection.ts";
 import { run } from "../../cluster/run.ts";
@@ -95,6 +95,17 @@ describe.each(enginesToTest())("on %s", (version) => {
     await expect(run([...java, "jetlauncher.Launcher", ...argv])).rejects.toThrow(/66/);
   });
 
+  test("the operator's second connection resumes the session of its first", async () => {
+    const tls = { ...operator, ca: [authority.cert], servername: "orders.shop.svc" };
+    chooseTlsWith(() => tls);
+    onTestFinished(() => chooseTlsWith(() => undefined));
+    for (const isResumed of [false, true]) {
+      const socket = openConnection(member.address) as TLSSocket;
+      expect([await exchange(socket, get("rest/cluster")), socket.isSessionReused()]).toEqual([ok, isResumed]);
+      socket.destroy();
+    }
+  });
+
   test("only the health paths answer in plain text, and only once for each connection", async () => {
     for (const path of ["node-state", "cluster-state"]) expect(await ask(member, get(`health/${path}`))).toBe(ok);
     for (const request of [get("health"), get("rest/cluster"), get("health/ready/../../rest/cluster"), "HZC", "CP2"]) {
@@ -182,8 +193,8 @@ describe.each(enginesToTest())("on %s", (version) => {
     onTestFinished(() => chooseTlsWith(() => undefined));
     for (const maxVersion of ["TLSv1.2", "TLSv1.3"] as const) {
       expect(await ask(member, get("rest/cluster"), { ...web, maxVersion })).toBe(ok);
-      const secureContext = createSecureContext({ ...operator, maxVersion });
-      chooseTlsWith(() => ({ secureContext, servername: "orders.shop.svc" }));
+      nodeTls.DEFAULT_MAX_VERSION = maxVersion;
+      chooseTlsWith(() => ({ ...operator, ca: [operator.ca], servername: "orders.shop.svc" }));
       const socket = openConnection(member.address).on("error", () => undefined);
       expect(await exchange(socket, get("rest/cluster")).finally(() => socket.destroy())).toBe(ok);
     }

@@ -1,6 +1,5 @@
 /** Tells the engine clients which addresses belong to members with TLS, and gives them the operator's certificate. */
 
-import { createSecureContext } from "node:tls";
 import type { V1Pod } from "@kubernetes/client-node";
 import { annotation, label, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { ClientTls, TlsLookup } from "../../../engine/open-connection.ts";
@@ -48,7 +47,7 @@ export function createOperatorCredentials(pods: Pick<Informer<V1Pod>, "byIndex">
       if (!pod) return byCluster.values().find(({ addresses }) => addresses?.includes(address))?.tls;
       if (pod.metadata.annotations?.[annotation.tls] === undefined) return undefined;
       // Until the cluster has been reconciled, a connection must fail instead of using plain text.
-      trustingNobody ??= { secureContext: createSecureContext({ ca: [] }), servername: "unknown.invalid" };
+      trustingNobody ??= { ca: [], servername: "unknown.invalid" };
       return (
         byCluster.get(objectKey(pod.metadata.namespace, pod.metadata.labels?.[label.cluster] ?? ""))?.tls ??
         trustingNobody

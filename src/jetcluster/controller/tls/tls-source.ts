@@ -3,7 +3,6 @@
  * observation, because the operator needs its certificate to query the members, and a renewal must not wait for any step.
  */
 
-import { createSecureContext } from "node:tls";
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import { childNames, fieldManager, finalizer, port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { TlsReportReader } from "../../../engine/metrics/read-tls-report.ts";
@@ -140,8 +139,8 @@ async function prepare(deps: TlsDependencies, state: TlsState, cached: Members):
     if (isCurrent) return;
     const authority = await (deps.openAuthority ?? openAuthority)(await deps.rootKey(), scope, known);
     const { certificate: cert, key } = await authority.issue({ uri: identity(cluster, "operator") }, now);
-    const secureContext = createSecureContext({ cert, key, ca: [authority.certificate, ...known] });
-    deps.credentials.set(state, { secureContext, servername: serverName(cluster) });
+    const ca = [...new Set([authority.certificate, ...known])];
+    deps.credentials.set(state, { cert, key, ca, servername: serverName(cluster) });
     memory.access = { scope, authority, trusted: known.join(""), issuedAt: now };
   });
   deps.credentials.expectMembers(state, addressesWithTls(state, cached));

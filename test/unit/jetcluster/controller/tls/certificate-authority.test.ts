@@ -2,7 +2,7 @@ import { X509Certificate } from "node:crypto";
 import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { setTimeout as pause } from "node:timers/promises";
-import { createSecureContext, createServer } from "node:tls";
+import { createServer } from "node:tls";
 import { afterEach, expect, onTestFinished, test } from "vitest";
 import { chooseTlsWith, openConnection } from "../../../../../src/engine/open-connection.ts";
 import { type Authority, openAuthority } from "../../../../../src/jetcluster/controller/tls/certificate-authority.ts";
@@ -38,8 +38,7 @@ async function serve(issuer: Authority, subject: typeof client, reply: Buffer) {
   await once(server.listen(0, "127.0.0.1"), "listening");
   onTestFinished(() => void server.close());
   const { certificate: cert, key } = await orders.issue(client, Date.now());
-  const secureContext = createSecureContext({ cert, key, ca: orders.certificate });
-  chooseTlsWith(() => ({ secureContext, servername: serverName }));
+  chooseTlsWith(() => ({ cert, key, ca: [orders.certificate], servername: serverName }));
   return { address: { host: "127.0.0.1", port: (server.address() as AddressInfo).port }, received };
 }
 
