@@ -250,8 +250,14 @@ export interface ClusterView {
   readonly conditions: readonly ConditionView[];
   readonly autoscaling?: AutoscalingView | undefined;
   readonly backups: BackupsView;
+  readonly security: { readonly tls: ProtectionView; readonly encryption: ProtectionView };
   readonly jobs: readonly JobRow[];
   readonly commands: readonly SuggestedCommand[];
+}
+
+export interface ProtectionView {
+  readonly state: "On" | "Off" | "NotInEffect" | "Unknown";
+  readonly message: string;
 }
 
 export interface AutoscalingView {

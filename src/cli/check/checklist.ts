@@ -8,6 +8,7 @@ import type { ConditionType } from "../../api/reasons/cluster-conditions.ts";
 import { hasNotice, type NoticeCode } from "../../api/reasons/cluster-notices.ts";
 import { describeOtherRestoreSource } from "../../jetcluster/core/messages/describe-other-restore-source.ts";
 import { parseQuantity } from "../../lib/quantity.ts";
+import type { Protection } from "../../views/security-summary.ts";
 import { discardingMergeProblems } from "./check-discarding-merges.ts";
 
 export interface Finding {
@@ -123,6 +124,14 @@ function assessClusterItem(cluster: JetCluster, item: Item): Finding & { readonl
   if (unmet.length === 0) return { result: "Passed", message: item.passed };
   const result = unmet.some(({ status }) => status === "False") ? "Failed" : "Unknown";
   return { result, message: [...new Set(unmet.map(({ message }) => message))].join(" "), quotesConditions: true };
+}
+
+/** A protection that is off fails nothing, because the network or the bucket may provide it instead. */
+export function checkProtection({ state, message }: Protection): Finding {
+  return {
+    result: ({ On: "Passed", Off: "Skipped", NotInEffect: "Failed", Unknown: "Unknown" } as const)[state],
+    message,
+  };
 }
 
 /** A completed job has no state to keep. */

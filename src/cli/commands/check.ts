@@ -2,6 +2,7 @@ import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
 import { printableText } from "../../terminal/escape-control-characters.ts";
+import { summarizeEncryption, summarizeTls } from "../../views/security-summary.ts";
 import { createCommandRewriter } from "../../views/suggested-commands.ts";
 import type { Session } from "../api-server-session.ts";
 import { checkNamespace, parseDurationFlag } from "../arguments.ts";
@@ -11,7 +12,7 @@ import { checkMemberPort, type ProbeOptions } from "../check/check-member-port.t
 import { checkOperator } from "../check/check-operator.ts";
 import { checkPings } from "../check/check-pings.ts";
 import { checkStorageClass } from "../check/check-storage-class.ts";
-import { checkClusterItem, checkJetJobs, clusterItems, type Finding } from "../check/checklist.ts";
+import { checkClusterItem, checkJetJobs, checkProtection, clusterItems, type Finding } from "../check/checklist.ts";
 import { defineCommand } from "../command-definition.ts";
 import { Refused, UsageError } from "../errors.ts";
 import { apiErrorMessage, readCluster } from "../fetch-clusters.ts";
@@ -20,6 +21,8 @@ import { coloredCell, formatJson, formatTable } from "../terminal-output-formatt
 
 const itemNames = [
   "network",
+  "tls",
+  "encryption",
   "pings",
   ...(Object.keys(clusterItems) as (keyof typeof clusterItems)[]),
   "image",
@@ -110,6 +113,8 @@ async function checkItem(
   { now, ...probe }: ProbeOptions & { readonly now: number },
 ): Promise<Finding> {
   if (item === "network") return checkMemberPort(session, cluster, probe);
+  if (item === "tls") return checkProtection(summarizeTls(cluster));
+  if (item === "encryption") return checkProtection(summarizeEncryption(cluster));
   if (item === "operator") return checkOperator(session, now).catch(toSkipped);
   if (item === "pings") return checkPings(session, cluster);
   if (item === "image") return checkArchiveImage(session, cluster, probe.timeoutMillis).catch(toSkipped);

@@ -11,6 +11,7 @@ import { summarizeAutoscaling } from "../../views/autoscaling-summary.ts";
 import { findObstacles, findRisks } from "../../views/blockers-and-risks.ts";
 import { describeMemberHeap } from "../../views/member-heaps.ts";
 import { containerRestartCount, mainContainer, type PodContainers } from "../../views/pod-containers.ts";
+import { type Protection, summarizeEncryption, summarizeTls } from "../../views/security-summary.ts";
 import { createCommandRewriter, withAcceptCommands, withConnectionFlags } from "../../views/suggested-commands.ts";
 import type { BackupsView, ClusterView, MemberView, SplitSide, SuggestedCommand } from "../api-types.ts";
 import { operationView } from "./operation-steps.ts";
@@ -48,6 +49,7 @@ export function clusterView(facts: ClusterFacts, presenter: Presenter): ClusterV
   // All members are missing on purpose for a part of these operations.
   const expectsGaps = row.severity === "progressing" && ["Form", "Start", "Stop"].includes(operation?.kind ?? "");
   const isExpected = ({ type }: Condition) => expectsGaps && membershipConditions.includes(type);
+  const present = ({ state, message }: Protection) => ({ state, message: maskAndRewrite(message) });
   return {
     row,
     clusterState,
@@ -74,6 +76,7 @@ export function clusterView(facts: ClusterFacts, presenter: Presenter): ClusterV
     })),
     autoscaling: summarizeAutoscaling(cluster, mask),
     backups: backupsView(facts, maskAndRewrite),
+    security: { tls: present(summarizeTls(cluster)), encryption: present(summarizeEncryption(cluster)) },
     jobs: jobRows(facts, presenter),
     commands: clusterCommands(cluster, presenter),
   };

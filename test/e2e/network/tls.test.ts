@@ -88,7 +88,7 @@ test("runs without the hold, and serves a named client and the plugin", async ()
 });
 
 test("refuses plain text, and the removal of the field", async () => {
-  const others = ["pings", "image", "jetjobs", "operator", ...Object.keys(clusterItems)];
+  const others = ["encryption", "pings", "image", "jetjobs", "operator", ...Object.keys(clusterItems)];
   expect(await runPlugin(namespace, "check", "orders", `--skip=${others}`)).toContain("The members require TLS");
   expect(await memberLogs(cluster)).toContain("event=refused reason=PlainText");
   await expect(cluster.apply(jetJobClusterSpec(version, 3))).rejects.toThrow("set tls.mode to Disabled");

@@ -127,6 +127,10 @@ export const healthyCluster: ClusterView = {
     lastRestore: { from: "backup-198", stateAt: ago(52_000), restoredAt: ago(50_000), automatic: true },
     inBucket: { at: ago(1_400), location: "s3://backups/orders/generation-212" },
   },
+  security: {
+    tls: { state: "On", message: "Members and clients need a certificate." },
+    encryption: { state: "NotInEffect", message: "The newest copy is not encrypted." },
+  },
   jobs: [jobRow("fraud-scoring"), jobRow("order-totals")],
   commands: [{ title: "Stop the cluster and keep its state", command: "kubectl jet stop orders -n shop" }],
 };

@@ -148,6 +148,7 @@ describe("a cluster's page", () => {
 
   test("explains the last change of an autoscaled size", async () => {
     await show(clusterPath, clusterMessages(healthyCluster));
+    expect(await region(page, "Security").textContent()).toMatch(/TLSOn.*Encryption of copiesNot in effect/);
     await waitForText(region(page, "Autoscaling"), "61% of its capacity");
   });
 

@@ -21,6 +21,7 @@ import { AutoscalingPanel } from "./autoscaling.tsx";
 import { BackupsPanel } from "./backups.tsx";
 import { ClusterStats } from "./cluster-stats.tsx";
 import { MembersPanel } from "./members.tsx";
+import { SecurityPanel } from "./security.tsx";
 import { SplitPanel } from "./split.tsx";
 
 export function ClusterPage({ route }: { readonly route: ObjectRoute<"cluster"> }) {
@@ -58,6 +59,7 @@ function Cluster({ cluster, state }: { readonly cluster: ClusterView; readonly s
         <div class="column">
           {cluster.autoscaling && <AutoscalingPanel autoscaling={cluster.autoscaling} />}
           <BackupsPanel backups={cluster.backups} />
+          <SecurityPanel security={cluster.security} />
           <ConditionsPanel conditions={cluster.conditions} />
           <CommandsPanel commands={cluster.commands} />
         </div>

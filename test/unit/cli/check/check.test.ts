@@ -82,7 +82,16 @@ test("the production example passes, and the manual lists the same items", async
   const documented = [...read("docs/guide/production-checklist.md").matchAll(/^\| `(\w+)` \|/gm)].map(
     ([, item]) => item,
   );
-  expect(documented).toEqual(["network", "pings", ...Object.keys(clusterItems), "image", "jetjobs", "operator"]);
+  expect(documented).toEqual([
+    "network",
+    "tls",
+    "encryption",
+    "pings",
+    ...Object.keys(clusterItems),
+    "image",
+    "jetjobs",
+    "operator",
+  ]);
 });
 
 test.each<[RegExp, Situation]>([
@@ -99,6 +108,11 @@ test.each<[RegExp, Situation]>([
   [/^network Unknown.*payments-0/, { outcome: "connected" }],
   [/^network Unknown.*no answer/, { outcome: "" }],
   [/^network Unknown.*ErrImagePull/, { state: { waiting: { reason: "ErrImagePull" } } }],
+  [/^tls Failed/, { status: { conditions: [...healthy, condition("TlsInEffect", "False", "TlsChanging")] } }],
+  [
+    /^encryption Unknown.*backup create/,
+    { spec: { losslessRestart: { archive: { encryption: { keySecretRef: { name: "keys", key: "key-1" } } } } } },
+  ],
   [/^members Failed.*2 of 3 members/, { status: { readyMembers: 2 } }],
   [/^members Failed.*spec.replicas is 1/, { spec: { replicas: 1 } }],
   [
@@ -169,7 +183,7 @@ test("a ping must be refused, because only a proxy accepts it", async () => {
 });
 
 test("does not trust an outdated status", async () => {
-  expect(await check({ status: { observedGeneration: 2 } })).toHaveLength(Object.keys(clusterItems).length);
+  expect(await check({ status: { observedGeneration: 2 } })).toHaveLength(Object.keys(clusterItems).length + 1);
 });
 
 test("checks the other items without the permission to create pods", async () => {
