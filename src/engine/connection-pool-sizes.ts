@@ -19,7 +19,7 @@ export function connectionPoolSizes(limits = readProcessLimits()): { readonly he
 }
 
 /** The operator's memory, from `npm run bench -- scale`. */
-const bytesOf = { process: 125e6, cluster: 125e3, tlsConnection: 65e3 };
+const bytesOf = { process: 135e6, cluster: 125e3, tlsConnection: 65e3 };
 /** This is enough for a few clusters even under a limit that the estimate exceeds. */
 const minTlsConnections = 32;
 
