@@ -34,8 +34,11 @@ export async function benchFirstStart(argv: readonly string[], signal: AbortSign
       await operator.leads();
       if (values.open && side !== values.against) {
         await nodeProcesses(nodePlans[0]).stop("network-policies");
-        const enforcePolicies = () => up({}, console.error);
-        console.log(`${side}, on an open network: ${await timeStarts(rounds, signal).finally(enforcePolicies)}`);
+        try {
+          console.log(`${side}, on an open network: ${await timeStarts(rounds, signal)}`);
+        } finally {
+          await up({}, console.error);
+        }
       } else console.log(`${side}: ${await timeStarts(rounds, signal)}`);
       if (values.open) continue;
       const removeInjector = await injectSidecars(namespace, () => ({ kind: "native", startSeconds: 3 }));

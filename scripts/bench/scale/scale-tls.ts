@@ -27,5 +27,6 @@ export async function readTlsFiles(client: KubeClient, namespace: string, cluste
 
 /** Like the JDK, it has no post-quantum key exchange. It does not listen, and gets its sockets as `connection` events. */
 export function createTlsServer({ cert, key, ca }: TlsFiles, serve: (socket: Socket) => void): Server {
-  return createServer({ cert, key, ca, requestCert: true, ecdhCurve: "X25519:P-256:P-384", sessionTimeout: 86_400 }, serve);
+  const ecdhCurve = "X25519:P-256:P-384";
+  return createServer({ cert, key, ca, requestCert: true, ecdhCurve, sessionTimeout: 86_400 }, serve);
 }
