@@ -5,6 +5,7 @@ import { parseAllDocuments, stringify } from "yaml";
 import { group } from "../../../src/api/common/api-group-and-kind-names.ts";
 import { jetClusterSpec } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
 import { jetJobKind } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { spec as jetJobSpec } from "../../../src/api/jetjob/spec.ts";
 import { codeBlocks, exampleManifests, read, repositoryRoot, userPages } from "../../unit/docs/pages.ts";
@@ -48,6 +49,25 @@ describe("the example", () => {
       }
     },
   );
+});
+
+test("the overlays give each team a namespace in staging and in production, with its own tags", async () => {
+  const { kubectl } = api.server;
+  for (const environment of ["staging", "production"])
+    await kubectl(["apply", "--validate=strict", "-k", join(repositoryRoot, "examples/environments", environment)]);
+  const { items }: { items: JetJob[] } = JSON.parse(await kubectl(["get", "jetjobs", "-A", "-o=json"]));
+  const jobs = items.filter(({ spec }) => spec.cluster === "jet");
+  expect(Object.fromEntries(jobs.map(({ metadata, spec }) => [metadata.namespace, spec.jar?.image]))).toEqual({
+    "payments-production": "registry.example.com/payments/fraud:1.4",
+    "payments-staging": "registry.example.com/payments/fraud:1.4",
+    "search-production": "registry.example.com/search/ranking:2.0",
+    "search-staging": "registry.example.com/search/ranking:2.1",
+  });
+  const promoted = jobs.filter(({ spec }) => spec.startFrom?.copy).map(({ metadata }) => metadata.namespace);
+  expect(promoted).toEqual(["payments-production"]);
+  const memory = (namespace: string) =>
+    kubectl(["get", "jetcluster/jet", "-n", namespace, "-o=jsonpath={.spec.resources.limits.memory}"]);
+  expect([await memory("search-staging"), await memory("search-production")]).toEqual(["2Gi", "16Gi"]);
 });
 
 test("the nightly CronJob may restart its JetJob once that has completed, and no other", async () => {

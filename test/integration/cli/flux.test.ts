@@ -3,6 +3,7 @@
  * the status that a command needs. test/e2e/install/flux.test.ts has the operator and real members.
  */
 
+import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
@@ -20,7 +21,7 @@ import { until } from "../../cluster/run.ts";
 import { naming } from "../../naming.ts";
 import { editingCommands } from "../../unit/cli/edited-objects.ts";
 import { ledgerConfigMap } from "../../unit/cli/jetjob/job-fixture.ts";
-import { read } from "../../unit/docs/pages.ts";
+import { read, repositoryRoot } from "../../unit/docs/pages.ts";
 import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 import { type UserShell, userShell } from "./user-shell.ts";
 
@@ -237,4 +238,20 @@ describe("the manifest can still be applied", () => {
     await switched.commit(job("switched"));
     await switched.expectKept({ spec: { sql: sql("b") } });
   });
+});
+
+test("the example's production takes a promotion and its revert, and a prune spares its namespaces", async () => {
+  const production = await server.kubectl(["kustomize", join(repositoryRoot, "examples/environments/production")]);
+  const flux = kustomization(server.kubeconfig, "production");
+  const having = (wanted: string, actions: Record<string, string>) =>
+    Object.keys(actions).filter((object) => actions[object] === wanted);
+  expect(having("created", await flux.commit(production))).toHaveLength(6);
+  for (const commit of [production.replace("ranking:2.0", "ranking:2.1"), production]) {
+    expect(await flux.correctDrift()).toEqual([]);
+    expect(having("configured", await flux.commit(commit))).toEqual(["JetJob/search-production/ranking"]);
+  }
+  expect(having("skipped", await flux.commit())).toEqual([
+    "Namespace/payments-production",
+    "Namespace/search-production",
+  ]);
 });

@@ -31,8 +31,10 @@ function headingAnchors(page: string): string[] {
   );
 }
 
+const examplePages = ["examples/README.md", "examples/environments/README.md"];
+
 describe("every link resolves", () => {
-  test.each([...userPages, ...contributorPages, "SECURITY.md", "examples/README.md"])("in %s", (page) => {
+  test.each([...userPages, ...contributorPages, "SECURITY.md", ...examplePages])("in %s", (page) => {
     const broken = relativeLinks(page).filter(
       ({ file, anchor }) =>
         !existsSync(join(repositoryRoot, file)) ||

@@ -42,11 +42,11 @@ export function codeBlocks(page: string): CodeBlock[] {
   });
 }
 
-/** Returns every YAML file below examples/, relative to the repository root. */
+/** Returns every YAML file below examples/ that can be applied without Kustomize, relative to the repository root. */
 export function exampleManifests(): string[] {
   const directory = join(repositoryRoot, "examples");
   return readdirSync(directory, { recursive: true, encoding: "utf8" })
-    .filter((name) => name.endsWith(".yaml") && !name.includes("target/"))
+    .filter((name) => name.endsWith(".yaml") && !name.includes("target/") && !name.startsWith("environments/"))
     .map((name) => relative(repositoryRoot, join(directory, name)))
     .sort();
 }

@@ -1,0 +1,8 @@
+apiVersion: kustomize.config.k8s.io/v1beta1
+kind: Kustomization
+namespace: payments-production
+resources: [../../base/payments]
+images:
+  - {name: registry.example.com/payments/fraud, newTag: "1.4"}
+patches:
+  - path: promotion.yaml
