@@ -10,6 +10,7 @@ import { mayAdmitClients, type NetworkVerdict } from "../../core/model/network/p
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
 import { memberAddress } from "../../core/model/pods/ip-families.ts";
+import { podSpecChanged } from "../../core/model/spec/stop-or-restart-needed.ts";
 import { isTlsByDefault } from "../../core/model/tls/default-tls.ts";
 import type { WorkOwner } from "../observe/background-work-abort-signal.ts";
 import { isAnswerUnexplained, listUserPolicies, type NetworkTestDependencies } from "./probe-port.ts";
@@ -30,6 +31,8 @@ export interface MemberPortState extends WorkOwner {
   awaitsNetworkVerdict?: boolean;
   /** Whether the user's own NetworkPolicies decide if clients are expected. */
   needsClientPolicies?: boolean;
+  /** Whether the members refuse clients without TLS because of an earlier test. `Closed` then admits those for good. */
+  wasFoundOpen?: boolean;
   memberPortTest?: MemberPortTest | undefined;
 }
 
@@ -42,6 +45,7 @@ interface MemberPortTest {
   /** Infinite while a probe runs. */
   dueAt: number;
   answeredSince?: number | undefined;
+  silentSince?: number | undefined;
   hasMissedAnswer?: boolean;
   hasClientPolicy?: boolean;
 }
@@ -57,6 +61,14 @@ interface Dependencies extends NetworkTestDependencies {
   readonly onChange: (key: string) => void;
 }
 
+/** For a caller that comes before `observe`. A member that has died during its test looks like a closed port. */
+export function verdictOfAnsweringMember(
+  { memberPortTest: test }: MemberPortState,
+  { members }: Pick<Observation, "members">,
+): NetworkVerdict | undefined {
+  return members.some(({ known, podUid }) => known && podUid === test?.podUid) ? test?.verdict : undefined;
+}
+
 export function createMemberPortTester(deps: Dependencies): MemberPortTester {
   const refresh = (state: MemberPortState) => {
     const test = state.memberPortTest;
@@ -70,11 +82,18 @@ export function createMemberPortTester(deps: Dependencies): MemberPortTester {
       const isUndecided = isTlsByDefault(spec) && observation.tls?.record?.networkTest?.result !== "Passed";
       state.awaitsNetworkVerdict = isReported || isUndecided || observedLedger(observation)?.networkTest !== undefined;
       state.needsClientPolicies = isTlsByDefault(spec) && spec.network.clients.length === 0;
-      state.memberPortTest = currentTest(state.memberPortTest, observation);
+      state.wasFoundOpen = observation.tls?.record?.networkTest?.result === "Open";
+      const isPostponed = state.wasFoundOpen && areMembersChanging(observation);
+      state.memberPortTest = isPostponed ? undefined : currentTest(state.memberPortTest, observation);
       refresh(state);
       return state.memberPortTest?.verdict ?? "Untested";
     },
   };
+}
+
+/** Such a member can be silent because it is ending, or because it has another metrics port than the spec. */
+function areMembersChanging(observation: Observation): boolean {
+  return observedLedger(observation)?.operation !== undefined || podSpecChanged(observation);
 }
 
 /** A verdict belongs to one member that answers on its own port, because the silence of any other proves nothing. */
@@ -118,11 +137,14 @@ async function judge(deps: Dependencies, state: MemberPortState, test: MemberPor
     test.hasMissedAnswer = test.answeredSince !== undefined && !test.hasMissedAnswer;
     if (test.hasMissedAnswer) return test.verdict;
     test.answeredSince = undefined;
+    test.silentSince ??= deps.elapsed();
+    if (state.wasFoundOpen && deps.elapsed() - test.silentSince < confirmationMillis) return "Testing";
     if (state.needsClientPolicies)
       test.hasClientPolicy = mayAdmitClients(await listUserPolicies(deps, namespace, state.lifetime), { ...test, pod });
     return "Closed";
   }
   test.hasMissedAnswer = false;
+  test.silentSince = undefined;
   test.answeredSince ??= deps.elapsed();
   const isConfirmed = deps.elapsed() - test.answeredSince >= confirmationMillis;
   if (await isAnswerUnexplained(deps, { ...test, pod }, state.lifetime)) return isConfirmed ? "Open" : "Testing";

@@ -36,7 +36,7 @@ import { areUserAuthoritiesChanging } from "../../core/model/tls/user-authoritie
 import { ledgerReadable, notPaused } from "../../core/plan/checks/preconditions.ts";
 import { type FileRefreshState, refreshMountedFiles } from "../apply/refresh-mounted-files.ts";
 import type { TerminationState } from "../loss/instruct-deleted-members.ts";
-import type { MemberPortState } from "../network/test-member-port.ts";
+import { type MemberPortState, verdictOfAnsweringMember } from "../network/test-member-port.ts";
 import { tlsTiming } from "../timing.ts";
 import { type Authority, openAuthority } from "./certificate-authority.ts";
 import type { OperatorCredentials } from "./operator-credentials.ts";
@@ -172,7 +172,7 @@ async function synchronize(pass: Pass): Promise<TlsFacts | undefined> {
   const settings = nextTlsSettings(context, before, {
     authority: authority.certificate,
     quietSince: memory.quietSince,
-    network: deps.testsNetwork ? state.memberPortTest?.verdict : "Inconclusive",
+    network: deps.testsNetwork ? verdictOfAnsweringMember(state, context) : "Inconclusive",
     hasClientPolicy: state.memberPortTest?.hasClientPolicy,
   });
   // The kubelet updates none of a member's TLS files while its Secret is missing.

@@ -1,23 +1,26 @@
 /** The cases that the simulation lacks, because it has one cluster and no policies of the user. */
 
 import { setImmediate } from "node:timers/promises";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import {
   createNetworkSource,
   type NetworkState,
 } from "../../../../../src/jetcluster/controller/network/network-source.ts";
 import type { NetworkTestDependencies } from "../../../../../src/jetcluster/controller/network/probe-port.ts";
+import { verdictOfAnsweringMember } from "../../../../../src/jetcluster/controller/network/test-member-port.ts";
 import type { LivePolicy } from "../../../../../src/jetcluster/core/model/network/policy-evidence.ts";
 import type { Observation } from "../../../../../src/jetcluster/core/model/observation.ts";
 import type { KubeClient } from "../../../../../src/kube/client/client.ts";
 import { simulatedOperatorSettings as settings } from "../../../../sim/operator.ts";
-import { formedLedger, observe } from "../../core/observation-fixture.ts";
+import { clusterUid, formedLedger, observe } from "../../core/observation-fixture.ts";
+import { observeTls } from "../../core/tls-fixture.ts";
 
 const { signal } = new AbortController();
 
-/** Every port answers. */
+/** Every port answers, until a test silences it. */
 function openNetwork(listPolicies: () => readonly LivePolicy[] = () => []) {
   const clock = { now: 0 };
+  const port = { answers: true };
   const createdJobs: string[] = [];
   const client = {
     list: async () => ({ items: listPolicies() }),
@@ -31,7 +34,10 @@ function openNetwork(listPolicies: () => readonly LivePolicy[] = () => []) {
     networkPolicies: { get: (_, name) => ({ metadata: { name } }) },
   };
   const deps = { client, caches, settings, elapsed: () => clock.now, onError: () => {} };
-  const source = createNetworkSource({ ...deps, probe: async () => "Answered" }, () => {});
+  const source = createNetworkSource(
+    { ...deps, probe: async () => (port.answers ? "Answered" : "NoAnswer") },
+    () => {},
+  );
   const state: NetworkState = { key: "shop/orders", lifetime: signal };
   const verdictAt = async (seconds: number, observation: Observation = observe({ size: 3 })) => {
     clock.now = seconds * 1_000;
@@ -39,7 +45,7 @@ function openNetwork(listPolicies: () => readonly LivePolicy[] = () => []) {
     await setImmediate();
     return source.observe(state, observation, signal);
   };
-  return { source, createdJobs, verdictAt };
+  return { source, state, port, createdJobs, verdictAt };
 }
 
 test("an answer is evidence after 30 seconds", async () => {
@@ -61,6 +67,46 @@ test("the test ends after a minute if the policies cannot be listed", async () =
 test("a cluster without a policy is not tested", async () => {
   const observation = observe({ size: 3, spec: { network: { policy: "None" } } });
   expect(await openNetwork().verdictAt(0, observation)).toBe("Untested");
+});
+
+test("the silence of a member that no longer answers on its own port is no verdict for TLS", async () => {
+  const { state, port, verdictAt } = openNetwork();
+  port.answers = false;
+  await verdictAt(0);
+  const { members } = observe({ size: 3 });
+  expect(verdictOfAnsweringMember(state, { members })).toBe("Closed");
+  expect(verdictOfAnsweringMember(state, { members: members.slice(1) })).toBeUndefined();
+});
+
+describe("a cluster that refuses its listed clients because of an open network", () => {
+  const { tls } = observeTls({ mode: "Required", stage: "Required" });
+  const record = { ...tls.record!, networkTest: { uid: clusterUid, result: "Open" } } as const;
+  const refusing: Observation = { ...observe({ size: 3 }), tls: { ...tls, record } };
+
+  /** Each probe is a time in seconds, and whether the port answers then. */
+  async function verdicts(observation: Observation, ...probes: [number, boolean][]) {
+    const { state, port, verdictAt } = openNetwork();
+    const found = [];
+    for (const [seconds, answers] of probes) {
+      port.answers = answers;
+      await verdictAt(seconds, observation);
+      found.push(verdictOfAnsweringMember(state, observation));
+    }
+    return found;
+  }
+
+  test("needs 30 seconds of silence", async () => {
+    expect(await verdicts(refusing, [0, false], [28, false], [30, false])).toEqual(["Testing", "Testing", "Closed"]);
+  });
+
+  test("does not add up separate failures", async () => {
+    expect(await verdicts(refusing, [0, false], [2, true], [30, false], [32, false])).not.toContain("Closed");
+  });
+
+  test("is not tested while its pods may have another metrics port than the spec", async () => {
+    const edited = { ...refusing, specHash: "edited" };
+    expect(await verdicts(edited, [0, false], [30, false])).toEqual([undefined, undefined]);
+  });
 });
 
 test("1,000 held clusters create one test pod", async () => {
