@@ -4036,6 +4036,15 @@ spec:
                           minimum: 30
                           maximum: 3600
                           format: int32
+                logLevel:
+                  type: string
+                  description: Log level of the members. It changes without a restart.
+                  enum:
+                    - ERROR
+                    - WARN
+                    - INFO
+                    - DEBUG
+                    - TRACE
                 resourceUpload:
                   type: boolean
                   description: Whether clients may upload the classes of their jobs. Changing it triggers a rolling update.
@@ -4136,7 +4145,7 @@ spec:
                   format: int32
                 updatedMembers:
                   type: integer
-                  description: Number of members whose pod uses the StatefulSet's current template.
+                  description: Number of members with the current pod template and settings.
                   minimum: 0
                   maximum: 2147483647
                   format: int32

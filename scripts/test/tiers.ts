@@ -83,6 +83,7 @@ export const fullOnlyFiles = [
     "lifecycle/refused-by-kubernetes", // plugin/why
     "lifecycle/smallest-manifests", // lifecycle/main-story and install/upgrade
     "lifecycle/without-archive", // plugin/why
+    "members/settings-in-place", // engine/settings-in-place
     "members/engine-versions", // desired/rendered-config and archive/other-minor-version
     "members/own-pod", // desired/class-path-download and desired/start-command
   ]),

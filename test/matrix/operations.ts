@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { backupContents } from "../../src/api/archive/listings.ts";
 import type { JetCluster } from "../../src/api/jetcluster/jet-cluster.ts";
 import { startFromPatch } from "../../src/api/jetjob/start-from.ts";
+import { engineCapabilities } from "../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import { until } from "../cluster/run.ts";
 import { runSuggestedCommand } from "../e2e/support/jobs/job-cluster.ts";
 import { deleteMemberPods } from "../e2e/support/members/delete-member-pods.ts";
@@ -32,6 +33,7 @@ export interface Operation {
 export const operations: readonly Operation[] = [
   { name: "job-suspension", passage: "Live", run: async (_, rows) => await rows?.suspendAndResume() },
   { name: "job-upgrade", passage: "Live", run: async (_, rows) => await rows?.upgradeJetJobs() },
+  { name: "settings", passage: "Live", run: changeSettings },
   { name: "eviction", passage: "Live", run: evict },
   { name: "rolling-update", passage: "Live", run: roll },
   { name: "scale-up", passage: "Live", run: (cluster) => scale(cluster, 5) },
@@ -100,6 +102,20 @@ async function roll(cluster: TestedCluster): Promise<void> {
     labeled(spec.podMetadata?.labels?.["roll"] ?? null),
     areAllNew,
   );
+}
+
+/** Gives a map of the data rows a limit that it never reaches, which renews its records, and then reverts that. */
+async function changeSettings(cluster: TestedCluster): Promise<void> {
+  const uuids = ({ status }: JetCluster) => String(status?.members?.map(({ uuid }) => uuid));
+  const before = await settle(cluster);
+  const withEviction = (eviction: object | null) => ({
+    config: { hazelcast: { map: { "getMap-OBJECT": { eviction } } } },
+  });
+  const limited = withEviction({ "eviction-policy": "LRU", size: 100_000_000 });
+  await change(cluster, { ...limited, logLevel: "WARN" }, { ...withEviction(null), logLevel: null }, () => true);
+  await change(cluster, { ...withEviction(null), logLevel: null }, {}, () => true);
+  const { settingsInPlace } = engineCapabilities(before.status?.version ?? "", "OpenSource");
+  if (settingsInPlace && uuids(await cluster.read()) !== uuids(before)) throw new Error("members have restarted");
 }
 
 /** Evicts a member other than the master, which leaves in the rolling update. Like a drain, it retries. */

@@ -84,6 +84,22 @@ export const observedLedger = (observation: Observation): LedgerView | undefined
 
 export const mutants: readonly Mutant[] = [
   {
+    name: "does not ask whether the members have applied the settings",
+    caughtBy: "settingsMatchSpec",
+    plan: mutateObservation((seen) => ({ ...seen, memberSettings: { ...seen.memberSettings, behind: [] } })),
+    workloads: ["settings fail on the members"],
+  },
+  {
+    name: "does not count the edits of settings in place",
+    caughtBy: "settingsMatchSpec",
+    plan: mutateEffect((effect) =>
+      effect.kind === "WriteLedger" && effect.settings
+        ? { ...effect, settings: { ...effect.settings, record: { ...effect.settings.record, edits: 0 } } }
+        : effect,
+    ),
+    workloads: ["settings are reverted"],
+  },
+  {
     name: "the safe gate is dropped",
     caughtBy: "disruptOnlyWhenSafe",
     plan: mutateMembers(() => ({ safe: true, migrations: 0 })),

@@ -6,6 +6,7 @@ import { jobLabel } from "../../src/api/jetjob/labels-annotations-and-names.ts";
 import type { TerminationClient } from "../../src/engine/instruct-terminating-member.ts";
 import type { EngineJobs, PooledJobsClient } from "../../src/engine/jobs/client.ts";
 import type { MarkerClient } from "../../src/engine/maps/partition-markers.ts";
+import type { SettingsClient } from "../../src/engine/member-settings.ts";
 import type { SplitReportReader } from "../../src/engine/read-split-report.ts";
 import type { EngineRest } from "../../src/engine/rest/client.ts";
 import {
@@ -18,22 +19,24 @@ import { newDriftCache, revertManualChanges } from "../../src/jetcluster/control
 import { createJetClusterController, type JetClusterController } from "../../src/jetcluster/controller/controller.ts";
 import type { Caches } from "../../src/jetcluster/controller/informer-caches.ts";
 import type { PortProbe } from "../../src/jetcluster/controller/network/probe-port.ts";
+import type { ComputeHashes } from "../../src/jetcluster/controller/observe/desired-hashes-cache.ts";
 import { hashKey } from "../../src/jetcluster/controller/observe/desired-hashes-cache.ts";
 import { createWarningEventSource } from "../../src/jetcluster/controller/observe/read-warning-events.ts";
 import { enqueueOptions, type Urgency } from "../../src/jetcluster/controller/predicates.ts";
 import { idlePollMillis } from "../../src/jetcluster/controller/timing.ts";
 import { clustersAffectedBy, watchJetJobs } from "../../src/jetcluster/controller/watch-jet-jobs.ts";
 import { backupCronJob } from "../../src/jetcluster/core/desired/archive/backup-cron-job.ts";
+import { configMap } from "../../src/jetcluster/core/desired/config-map.ts";
 import type {
   BackupSource,
   DesiredContext,
   OperatorSettings,
 } from "../../src/jetcluster/core/desired/desired-state-inputs.ts";
 import { type DesiredHashes, desiredHashes } from "../../src/jetcluster/core/desired/hashes-and-config-changes.ts";
+import { nonDisruptiveChildren } from "../../src/jetcluster/core/desired/list-child-objects.ts";
 import { statefulSet } from "../../src/jetcluster/core/desired/stateful-set.ts";
 import { loadSampleIntervalMillis } from "../../src/jetcluster/core/model/load/load-history.ts";
 import type { Observation } from "../../src/jetcluster/core/model/observation.ts";
-import type { Engine } from "../../src/jetcluster/core/model/spec/engine-capabilities.ts";
 import type { Step } from "../../src/jetcluster/core/plan/step/step.ts";
 import type { Informer } from "../../src/kube/cache/informer.ts";
 import type { StoreChange } from "../../src/kube/cache/store.ts";
@@ -64,6 +67,7 @@ export interface OperatorParts {
   readonly markers: MarkerClient;
   readonly termination: TerminationClient;
   readonly readSplitReport: SplitReportReader;
+  readonly memberSettings: SettingsClient;
   readonly postToArchivePod: (path: string) => boolean;
   readonly probePort?: PortProbe | undefined;
   readonly tls: TlsModel;
@@ -182,6 +186,7 @@ export class OperatorProcess {
         markers,
         termination,
         readSplitReport: this.#parts.readSplitReport,
+        settings: this.#parts.memberSettings,
         mapStats,
         heaps,
         jobLoad,
@@ -308,12 +313,12 @@ const hashCache = new Map<string, DesiredHashes>();
 const driftCache = newDriftCache();
 
 /** Computes the hashes as the real operator does. */
-function cachedHashes(cluster: JetCluster, engine: Engine): DesiredHashes {
-  const key = JSON.stringify([hashKey(cluster, engine), cluster.spec]);
-  const hashes = hashCache.get(key) ?? desiredHashes(simulatedOperatorSettings, cluster, engine, undefined);
+const cachedHashes: ComputeHashes = (cluster, engine, files, record) => {
+  const key = JSON.stringify([hashKey(cluster, engine), cluster.spec, files, record]);
+  const hashes = hashCache.get(key) ?? desiredHashes(simulatedOperatorSettings, cluster, engine, files, record);
   hashCache.set(key, hashes);
   return hashes;
-}
+};
 
 function cacheOf(caches: Caches, resource: Resource): Informer<unknown> {
   if (resource === resources.services) return caches.services;
@@ -322,7 +327,7 @@ function cacheOf(caches: Caches, resource: Resource): Informer<unknown> {
 
 /**
  * Manages only the children that change during the cluster's life: the PodDisruptionBudget, the client Service and the
- * backup CronJob.
+ * backup CronJob. The ConfigMap exists only if the spec configures maps.
  */
 function createSimChildren(client: KubeClient, caches: Caches): Children {
   let rendered: { readonly inputs: unknown; readonly spec: unknown } | undefined;
@@ -335,7 +340,7 @@ function createSimChildren(client: KubeClient, caches: Caches): Children {
   };
   return {
     newStatefulSet: (context, replicas, ledger) => statefulSet(context, { replicas, ledger }),
-    writeTemplateChildren: () => Promise.resolve(),
+    writeTemplateChildren: async (context) => void (hasMaps(context) && (await writeFiles(client, context))),
     async ensure(context, observation, writes, signal) {
       const { name: cluster, uid } = observation.cluster.metadata;
       const { backupCronJob: backup } = childNames(cluster);
@@ -371,6 +376,7 @@ function createSimChildren(client: KubeClient, caches: Caches): Children {
         );
         if (done) written.push(done);
       }
+      written.push(...(await ensureFiles(client, caches, { context, observation, writes })));
       const claims = await ensurePvcs(client, context, observation, writes, signal);
       const reverted = await writes.attempt({ object: `StatefulSet/${cluster}` }, () =>
         revertManualChanges(client, caches, context, driftCache, signal),
@@ -379,6 +385,39 @@ function createSimChildren(client: KubeClient, caches: Caches): Children {
       return { written, deleted: [], taken: [], reverted: reverted?.fields ?? [] };
     },
   };
+}
+
+const hasMaps = ({ cluster }: DesiredContext) => cluster.spec.config?.hazelcast?.["map"] !== undefined;
+
+function areFilesOutdated(
+  caches: Caches,
+  context: DesiredContext,
+  { statefulSet, templateHash, settings }: Observation,
+): boolean {
+  const cached = caches.configMaps.get(namespace, childNames(context.cluster.metadata.name).config);
+  if (settings?.isInConfigMap) return false;
+  return nonDisruptiveChildren(context, cached && statefulSet, templateHash).some(
+    ({ resource }) => resource === "configMaps",
+  );
+}
+
+type EnsureInputs = Parameters<Children["ensure"]>;
+
+async function ensureFiles(
+  client: KubeClient,
+  caches: Caches,
+  { context, observation, writes }: { context: EnsureInputs[0]; observation: Observation; writes: EnsureInputs[2] },
+): Promise<KubeObject[]> {
+  if (!hasMaps(context) || !areFilesOutdated(caches, context, observation)) return [];
+  const object = `ConfigMap/${childNames(context.cluster.metadata.name).config}`;
+  const done = await writes.attempt({ object }, () => writeFiles(client, context));
+  return done ? [done] : [];
+}
+
+function writeFiles(client: KubeClient, context: DesiredContext): Promise<KubeObject> {
+  const { binaryData: _, ...body } = configMap(context);
+  const ref = { resource: resources.configMaps, namespace, name: body.metadata?.name ?? "" };
+  return client.apply<KubeObject>(ref, body, { fieldManager: "jet-operator", force: true });
 }
 
 function withPrecondition(resource: Resource, desired: V1CronJob, cached: KubeObject): V1CronJob | KubeObject {

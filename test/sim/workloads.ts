@@ -3,6 +3,7 @@ import { archiveWorkloads } from "./archive-workloads.ts";
 import { jobWorkloads } from "./job-workloads.ts";
 import type { PluginBehavior } from "./model/network-plugin.ts";
 import { type Omissions, unpatchedMembers } from "./omissions.ts";
+import { settingsWorkloads } from "./settings-workloads.ts";
 import { maintenanceWindows, stopWorkloads } from "./stop-workloads.ts";
 import {
   acceptLoss,
@@ -503,4 +504,5 @@ export const workloads: readonly Workload[] = [
   },
   ...jobWorkloads,
   ...archiveWorkloads,
+  ...settingsWorkloads,
 ];

@@ -36,6 +36,7 @@ import { Network } from "./model/network.ts";
 import { NetworkPlugin, type PluginBehavior } from "./model/network-plugin.ts";
 import type { ProgramMutation } from "./model/program-mutation.ts";
 import { createRandom, type Random } from "./model/random.ts";
+import { SettingsAgents } from "./model/settings-agents.ts";
 import { createSimSplitReports } from "./model/split-reports.ts";
 import { StatefulSetController } from "./model/stateful-set-controller.ts";
 import type { Subcluster } from "./model/subcluster.ts";
@@ -101,6 +102,7 @@ export class World {
   readonly plugin: NetworkPlugin | undefined;
   readonly tls: TlsModel;
   readonly kubelet: Kubelet;
+  readonly settingsAgents: SettingsAgents;
   readonly statefulSetController: StatefulSetController;
   readonly cronJobController: CronJobController;
   readonly truth: GroundTruth;
@@ -202,6 +204,7 @@ export class World {
     });
     this.statefulSetController = new StatefulSetController(this.api, this.timeline, this.random);
     this.kubelet = new Kubelet(this.api, this.timeline, this.random, this.engine);
+    this.settingsAgents = new SettingsAgents(this, clusterName);
     collectGarbage(this.api, this.timeline, this.random);
     runDisruptionController(this.api, this.timeline, this.random);
     bindVolumes(this.api, this.timeline, this.random);
@@ -320,6 +323,7 @@ export class World {
         (job, subcluster) => this.#resumed(job, subcluster),
       ),
       markers: createSimMarkers(this.engine, this.engineFaults),
+      memberSettings: this.settingsAgents.client,
       readSplitReport: createSimSplitReports(this.engine),
       termination: createSimTermination(this.engine, this.engineFaults),
       probePort: this.plugin?.probe,

@@ -21,6 +21,7 @@ import jetagent.results.JobClassesPatch;
 import jetagent.results.PassiveWaitPatch;
 import jetagent.results.ProcessorPatches;
 import jetagent.results.SnapshotWriterPatch;
+import jetagent.settings.SettingsWatcher;
 import jetagent.splits.ResetTolerance;
 import jetagent.splits.SplitWatcher;
 
@@ -52,6 +53,7 @@ public final class Agent {
         }
         ResetTolerance.install();
         BackupQueueDelay.install();
+        SettingsWatcher.install();
         PassiveWaitPatch.install(instrumentation);
         ExpiredTransactionsPatch.install(instrumentation);
         // The agent runs before the member exists, and Hazelcast has no event for a new member.
@@ -79,6 +81,7 @@ public final class Agent {
             StopPreparation.register(member);
             JournalOverflows.register(member);
             RescaleDelay.register(member);
+            SettingsWatcher.register(member);
             PromptRestart.register(member, instrumentation);
         } catch (InterruptedException | RuntimeException | LinkageError failure) {
             System.out.println("The agent cannot report to the operator, because of " + failure);

@@ -63,6 +63,8 @@ export const annotation = {
   specHash: `${group}/spec-hash`,
   /** On the StatefulSet: hash of the spec fields that must be the same on all members. */
   restartHash: `${group}/restart-hash`,
+  /** On the StatefulSet: the record of the settings that can change in place, as JSON. */
+  settings: `${group}/settings`,
   /** On pods whose member has an IPv6 address. */
   ipFamily: `${group}/ip-family`,
   /** On pods whose member has TLS. */

@@ -161,9 +161,7 @@ export const status = z
     inEffect: inEffectStatus.exactOptional(),
     tls: tlsStatus.exactOptional(),
     readyMembers: count().describe("Number of members whose pod is ready.").exactOptional(),
-    updatedMembers: count()
-      .describe("Number of members whose pod uses the StatefulSet's current template.")
-      .exactOptional(),
+    updatedMembers: count().describe("Number of members with the current pod template and settings.").exactOptional(),
     members: z
       .array(member)
       .max(statusLimit.members)

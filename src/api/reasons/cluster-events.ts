@@ -13,6 +13,11 @@ export const eventReasons = {
     advice: "For a warning, look up [its reason](autoscaling.md#reasons).",
   },
   WriteTemplate: { meaning: "The operator updated the pod template." },
+  SettingsChanged: {
+    meaning:
+      "All members have accepted [settings that change in place](members.md#settings-that-change-in-place), and now apply them.",
+  },
+  SettingsNeedRestart: { meaning: "A member could not apply such settings, so the members are restarted." },
   MemberReplaced: { meaning: "A pod was deleted, and is recreated from the current template." },
   RolledOut: { meaning: "A rolling update or a [quorum refresh](scaling.md#job-quorum) has finished." },
   Stopping: { meaning: "All members are being stopped." },

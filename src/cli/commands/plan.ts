@@ -32,7 +32,8 @@ export const plan = defineCommand({
   name: "plan",
   description: "previews what an edited manifest would do, before you apply it",
   details: `Lists the steps that the operator would take if nothing fails: which members are removed or replaced, which jobs are
-suspended or restarted, and when clients are blocked. If a blocker would remain, shows it and exits with code 3.
+suspended or restarted, when clients are blocked, and which maps expire or evict entries.
+If a blocker would remain, shows it and exits with code 3.
 For a JetJob, shows whether it is deployed, upgraded, suspended or resumed, and what happens to its state.
 The API server validates the manifest in a dry run of kubectl apply. Objects of other kinds in the file are ignored.`,
   positionals: [],
@@ -90,7 +91,10 @@ async function planCluster(
   const objects = await readClusterObjects(session.client, cluster);
   const observation = buildInitialObservation(cluster, objects, inferOperatorSettings(live, objects), now);
   const classChange = describeStorageClassChange(clusterContext(observation), findCondition(cluster, "StateLost"));
-  const notes = classChange === undefined ? [] : [createCommandRewriter(session, cluster)(classChange.message)];
+  const notes = [
+    ...(classChange ? [createCommandRewriter(session, cluster)(classChange.message)] : []),
+    ...(observation.settings?.consequences ?? []),
+  ];
   const result = { live, cluster, found: forecast(observation), notes };
   return { ...result, ...obstacles(session, result) };
 }

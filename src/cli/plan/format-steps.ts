@@ -13,6 +13,8 @@ const sentences: { readonly [Of in Reason]?: (run: readonly ForecastStep[]) => s
   ScalingUp: (run) => `adds ${membersText(run)}`,
   ScalingDown: (run) => `removes ${membersInOrder(run)}${oneAtATime(run)}`,
   MemberReplaced: (run) => `replaces ${membersInOrder(run)}${oneAtATime(run)}`,
+  SettingsChanged: () =>
+    "changes the settings in place, without waiting for a maintenance window: no member or job restarts",
   SuspendJob: (run) => `suspends ${jobsText(run)}`,
   SetJobProtection: (run) => `sets how many members ${jobsText(run)} needs`,
   ResumeJob: (run) => `resumes ${jobsText(run)}`,

@@ -3,6 +3,7 @@
 import type { TerminationClient } from "../../engine/instruct-terminating-member.ts";
 import type { EngineJobs, PooledJobsClient } from "../../engine/jobs/client.ts";
 import type { MarkerClient } from "../../engine/maps/partition-markers.ts";
+import type { SettingsClient } from "../../engine/member-settings.ts";
 import type { HeapClient } from "../../engine/metrics/heap-client.ts";
 import type { JobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import type { MapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
@@ -31,6 +32,7 @@ import { createTerminationSource } from "./loss/instruct-deleted-members.ts";
 import { createMemorySource } from "./memory/memory-source.ts";
 import { createNetworkSource, type NetworkSource } from "./network/network-source.ts";
 import type { PortProbe } from "./network/probe-port.ts";
+import { createMemberSettingsSource } from "./observe/ask-members-about-settings.ts";
 import { createSnapshotSource } from "./observe/check-snapshot-completeness.ts";
 import { createJobSource } from "./observe/list-and-cache-jet-jobs.ts";
 import { createStateSizeSource } from "./observe/measure-state-size.ts";
@@ -71,6 +73,7 @@ interface EngineClients {
   readonly markers: MarkerClient;
   readonly termination: TerminationClient;
   readonly readSplitReport: SplitReportReader;
+  readonly settings: SettingsClient;
   readonly mapStats: MapStatsSource;
   readonly heaps: HeapClient;
   readonly jobLoad: JobLoadClient;
@@ -154,6 +157,12 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     members: createMemberSource(engine.rest, elapsed, engine.pooledRest, engine.sessionPool),
     splitReports: createSplitReportSource(engine.readSplitReport, elapsed),
     jobs: createJobSource(engine.jobs, snapshots, elapsed, engine.pooledJobs, now),
+    memberSettings: createMemberSettingsSource({
+      engine: engine.settings,
+      client,
+      log: deps.logger ?? { info: () => {} },
+      elapsed,
+    }),
     deletedMembers: { client, rest: engine.rest },
     namespaceTerminating,
     limitedResources: (namespace, signal) => readLimitedResources(client, namespace, signal),
@@ -185,7 +194,7 @@ function buildObserver(deps: JetClusterControllerDependencies): Observer {
     tls: deps.tls,
     tryDefaultTls: deps.tryDefaultTls,
     withoutArchiveImage: settings.archiveImage === undefined,
-    hashes: (cluster, desiredEngine, files) => desiredHashes(settings, cluster, desiredEngine, files),
+    hashes: (...inputs) => desiredHashes(settings, ...inputs),
     now,
     elapsed,
     ...deps.substitutes?.observer,

@@ -22,6 +22,7 @@ import type { TerminationState } from "./loss/instruct-deleted-members.ts";
 import type { MemoryRequest } from "./memory/memory-request.ts";
 import type { MemoryState } from "./memory/memory-source.ts";
 import type { NetworkState } from "./network/network-source.ts";
+import type { MemberSettingsState } from "./observe/ask-members-about-settings.ts";
 import type { HashState } from "./observe/desired-hashes-cache.ts";
 import type { JobState } from "./observe/list-and-cache-jet-jobs.ts";
 import type { StateSizeRequest, StateSizeState } from "./observe/measure-state-size.ts";
@@ -40,6 +41,7 @@ export interface PerClusterState
     JobState,
     StateSizeState,
     MarkerState,
+    MemberSettingsState,
     TerminationState,
     LoadSamplingState,
     MemoryState,

@@ -6,6 +6,7 @@ import { createTerminationClient } from "../../engine/instruct-terminating-membe
 import { createEngineJobs, createPooledJobsClient } from "../../engine/jobs/client.ts";
 import { limitKeptTlsConnections } from "../../engine/kept-tls-connections.ts";
 import { createMarkerClient } from "../../engine/maps/partition-markers.ts";
+import { createSettingsClient } from "../../engine/member-settings.ts";
 import { createHeapClient } from "../../engine/metrics/heap-client.ts";
 import { createJobLoadClient } from "../../engine/metrics/job-load-client.ts";
 import { createMapStatsSource } from "../../engine/metrics/read-map-and-object-stats.ts";
@@ -126,6 +127,7 @@ function engineClients() {
     markers: createMarkerClient(),
     termination: createTerminationClient(),
     readSplitReport: createSplitReportReader(),
+    settings: createSettingsClient(),
     mapStats: createMapStatsSource(),
     jobLoad: createJobLoadClient(),
   };

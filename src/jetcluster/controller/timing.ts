@@ -199,3 +199,10 @@ export const tlsTiming = {
   /** How long all requests for Secrets may delay one reconcile. */
   secretsMillis: 10_000,
 } as const;
+
+export const settingsTiming = {
+  /** How long a connected member may stay silent or without the new file. The kubelet needs up to 90 seconds by itself. */
+  patienceMillis: 180_000,
+  /** How often a refused edit is checked again. */
+  recheckMillis: 60_000,
+} as const;

@@ -40,6 +40,7 @@ const stopMillis = 30_000;
 export interface TestMember {
   readonly address: MemberAddress;
   readonly pid: number;
+  readonly configDirectory: string;
   /** Sends one command and returns the response. TestMember.java lists the commands. */
   command(line: string): Promise<string>;
   /** Returns the latest lines of the engine's log. */
@@ -77,6 +78,8 @@ export interface ClusterOptions {
   readonly maps?: Readonly<Record<string, object>>;
   /** Additional sections of `hazelcast.yaml`. */
   readonly sections?: Readonly<Record<string, object>>;
+  /** The text of `settings.yaml`, which each member gets beside its `hazelcast.yaml`. */
+  readonly settingsFile?: string;
   /** JVM options for the compiler and the garbage collector. The default favors startup time over throughput. */
   readonly javaOptions?: readonly string[];
   /** Whether the members load the operator's Java agent, as they do in pods. Defaults to true. */
@@ -113,6 +116,7 @@ export async function startCluster(options: ClusterOptions): Promise<TestCluster
       directory,
       startMillis,
       sections: { ...own, map: maps },
+      settingsFile: options.settingsFile,
     });
     members.push(member);
     return member;
@@ -145,6 +149,7 @@ interface MemberStartOptions {
   readonly directory: string;
   readonly startMillis: number;
   readonly sections: Readonly<Record<string, object>>;
+  readonly settingsFile: string | undefined;
 }
 
 async function startMember({
@@ -158,6 +163,7 @@ async function startMember({
   directory,
   startMillis,
   sections,
+  settingsFile,
 }: MemberStartOptions): Promise<TestMember> {
   const config = join(directory, host);
   mkdirSync(config);
@@ -168,6 +174,7 @@ async function startMember({
       .join("")}`,
   );
   writeFileSync(join(config, "hazelcast-jet.yaml"), "hazelcast-jet:\n  instance:\n    cooperative-thread-count: 2\n");
+  if (settingsFile !== undefined) writeFileSync(join(config, "settings.yaml"), settingsFile);
   // With `--pdeathsig`, the kernel kills the member when the thread that started it ends, even by SIGKILL.
   const argv = ["setpriv", "--pdeathsig", "KILL", "--", ...java, "-cp", classPath, "TestMember"];
   const [program = "", ...args] = argv;
@@ -182,6 +189,7 @@ async function startMember({
   return {
     address: { host, port: 5701 },
     pid: child.pid ?? 0,
+    configDirectory: config,
     async command(line) {
       child.stdin?.write(`${line}\n`);
       const response = await memberConsole.next(commandTimeoutMillis);

@@ -46,6 +46,7 @@ class PackagesTest {
         "metrics, Agent leaving",
         "restarts, Agent",
         "results, Agent metrics",
+        "settings, Agent CheckSettings",
         "splits, Agent"
     })
     void aGroupOfDutiesHasOnlyItsKnownUsers(String group, String expected) throws IOException {
@@ -57,6 +58,7 @@ class PackagesTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
+                "CheckSettings",
                 "FetchWithExpiry",
                 "FindExpiringKeys",
                 "OtherMembers$HasSigterm",

@@ -225,6 +225,24 @@ class EngineCompatibilityTest {
     }
 
     @ParameterizedTest
+    @CsvSource({
+        "map.impl.MapContainer, getMapConfig/0 setMapConfig/1 setEvictor/1 initEvictor/0 getIndexDefinitions/0 newQueryEntry/2",
+        "map.impl.recordstore.RecordStore, createRecord/3",
+        "internal.dynamicconfig.DynamicConfigurationAwareConfig, staticConfig configurationService configSearcher",
+        "map.impl.record.Records, copyMetadataFrom/2"
+    })
+    void theInternalsOfSettingsInPlaceExistFrom52On(String owner, String members) throws Exception {
+        for (Engine engine : engines()) {
+            if (engine.version.equals("4.5")) continue;
+            Class<?> type = engine.load("com.hazelcast." + owner);
+            Set<String> missing = new TreeSet<>(asList(members.split(" ")));
+            for (Method method : allMethods(type)) missing.remove(method.getName() + "/" + method.getParameterCount());
+            for (Field field : type.getDeclaredFields()) missing.remove(field.getName());
+            assertEquals(Collections.emptySet(), missing, engine.version);
+        }
+    }
+
+    @ParameterizedTest
     @MethodSource("engines")
     void theInternalsOfLostOperationsExist(Engine engine) throws Exception {
         Class<?> invocation = engine.load("com.hazelcast.spi.impl.operationservice.impl.Invocation");

@@ -24,6 +24,7 @@ import { rejectionsAreReported } from "./rejections-reported.ts";
 import { resumeOnQuorum } from "./resume-on-quorum.ts";
 import { saveFailureIsCurrent } from "./save-failure-is-current.ts";
 import { scaleUpOnlyWhenComplete } from "./scale-up-only-when-safe.ts";
+import { settingsMatchSpec } from "./settings-match-spec.ts";
 import { snapshotsAreComplete } from "./snapshots-complete.ts";
 import { startsWithAllMembers } from "./start-complete.ts";
 import { stopOnlyWhenPassive } from "./stop-passive.ts";
@@ -63,4 +64,5 @@ export const invariants: readonly Invariant[] = [
   ...networkInvariants,
   ...defaultTlsInvariants,
   upgradeAccepted,
+  settingsMatchSpec,
 ];

@@ -37,6 +37,7 @@ public enum Duty {
     PROMPT_RESTART("promptRestart", "5.2"),
     POSTPONE_RESCALE("postponeRescale", "5.2"),
     UNBLOCK_SHUTDOWN("unblockShutdown", "4.5"),
+    SETTINGS_IN_PLACE("settingsInPlace", "5.2"),
     HEAP_METRICS("heapMetrics", "4.5"),
     KAFKA_LAG("kafkaLag", "5.2"),
     KAFKA_RETENTION("kafkaRetention", "5.2"),

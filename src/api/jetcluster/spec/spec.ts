@@ -150,6 +150,10 @@ export const spec = z
     service: service.prefault({}),
     externalAccess: externalAccess.exactOptional(),
     monitoring: monitoring.prefault({}),
+    logLevel: z
+      .enum(["ERROR", "WARN", "INFO", "DEBUG", "TRACE"])
+      .describe("Log level of the members. It changes without a restart.")
+      .exactOptional(),
     resourceUpload: z
       .boolean()
       .default(true)

@@ -19,6 +19,18 @@ export const memberReasons = {
     meaning: "A user changed Hazelcast's cluster state. The operator overrides it only to keep the data in a deletion.",
     advice: "Set it back to `ACTIVE`. See [ForeignClusterState](#foreignclusterstate).",
   },
+  InvalidSettings: {
+    resolution: "RefusedEdit",
+    meaning:
+      "A member has found a mistake in the edited [settings of a data structure](members.md#settings-that-change-in-place). No member has the edit.",
+    advice: "Correct or revert the edit. A restart or a stop would apply it without this check.",
+  },
+  SettingsPending: {
+    resolution: "Transient",
+    meaning:
+      "The members are checking or applying [settings that change in place](members.md#settings-that-change-in-place).",
+    advice: "Wait. A new index on a large map takes longer, and a new entry waits for a running backup.",
+  },
   ForeignMembers: {
     resolution: "Transient",
     meaning: "The member list contains a member that is not a pod of this cluster. Usually it has just left.",

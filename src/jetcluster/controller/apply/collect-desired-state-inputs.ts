@@ -26,6 +26,7 @@ export function buildDesiredContext(settings: OperatorSettings, observation: Obs
     cluster: observation.cluster,
     engine: observation.engine,
     runningFamily: runningFamily(observation),
+    settingsRecord: observation.statefulSet?.settings,
     clientAccess: isClosedForRestore(context) ? "closed" : clientAccess(ledger),
     helpersUseTls: helpersUseTls(observation.tls?.record?.stage ?? observation.cluster.status?.tls?.stage),
     hasTlsPods: observation.pods.some(({ hasTls }) => hasTls),

@@ -51,7 +51,7 @@ export function detectStatefulSetDrift(live: V1StatefulSet, desired: V1StatefulS
  */
 export function serializeComparedFields({ metadata, spec }: V1StatefulSet): string {
   const { template: pods, updateStrategy, persistentVolumeClaimRetentionPolicy, ordinals } = spec ?? {};
-  const hashValues = hashAnnotations.map((name) => metadata?.annotations?.[name]);
+  const hashValues = [...hashAnnotations, annotation.settings].map((name) => metadata?.annotations?.[name]);
   const owners = metadata?.ownerReferences;
   return JSON.stringify([owners, hashValues, pods, updateStrategy, persistentVolumeClaimRetentionPolicy, ordinals]);
 }

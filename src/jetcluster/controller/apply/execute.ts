@@ -7,6 +7,7 @@
 import type { V1Job, V1StatefulSet } from "@kubernetes/client-node";
 import { jetClusterResource } from "../../../api/jetcluster/group-version-resource.ts";
 import { annotation, fieldManager, finalizer } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { mapStoresFromSpec } from "../../../api/jetcluster/maps/detect-map-stores.ts";
 import { annotationPath } from "../../../kube/client/annotation-json-pointer.ts";
 import type { JsonPatchOperation, KubeClient, ObjectRef } from "../../../kube/client/client.ts";
 import { ApiError, NotFoundError } from "../../../kube/errors.ts";
@@ -89,6 +90,7 @@ export async function execute(
       return patch(execution, statefulSetRef(now), [
         ...statefulSetPatchTests(now, now.statefulSet?.replicas),
         replaceLedger(effect.ledger),
+        ...settingsPatch(effect, now),
       ]);
     case "WriteTemplate":
       return writeTemplate(effect.ledger, now, execution);
@@ -265,6 +267,17 @@ function statefulSetPatchTests(now: Observation, replicas: number | undefined): 
     { op: "test", path: annotationPath(annotation.ledger), value: found?.ledgerText ?? null },
     ...(replicas === undefined ? [] : [{ op: "test" as const, path: "/spec/replicas", value: replicas }]),
   ];
+}
+
+function settingsPatch({ settings }: Extract<Effect, { kind: "WriteLedger" }>, now: Observation): JsonPatchOperation[] {
+  if (!settings) return [];
+  const annotations = {
+    [annotation.settings]: JSON.stringify(settings.record),
+    [annotation.specHash]: settings.specHash,
+    // A new entry can take a map away from a pattern that has a MapStore.
+    [annotation.mapStores]: JSON.stringify(mapStoresFromSpec(now.cluster.spec)),
+  };
+  return Object.entries(annotations).map(([name, value]) => ({ op: "add", path: annotationPath(name), value }));
 }
 
 function replaceLedger(ledger: Ledger): JsonPatchOperation {

@@ -11,6 +11,7 @@ import {
 } from "../../core/model/memory/predict-heap-use.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger } from "../../core/model/observed-ledger.ts";
+import { isEditInPlace } from "../../core/model/settings/edit-in-place.ts";
 import { targetReplicas } from "../../core/model/spec/desired-and-current-replicas.ts";
 import { nextWindow } from "../../core/model/spec/maintenance-windows.ts";
 import { podSpecChanged, runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
@@ -75,7 +76,9 @@ function requestedChange(observation: Observation, size: number): MemoryRequest[
   if (spec.suspend || desired === 0 || size === 0) return undefined;
   if (desired > size) return "ScaleUp";
   if (desired < size) return "ScaleDown";
-  return podSpecChanged(observation) && !nextWindow(observation) ? "UpdatePods" : undefined;
+  return podSpecChanged(observation) && !isEditInPlace(observation) && !nextWindow(observation)
+    ? "UpdatePods"
+    : undefined;
 }
 
 /** Whether this usage permits the requested change or, if there is none, the loss of a member. */

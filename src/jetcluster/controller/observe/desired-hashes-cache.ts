@@ -2,16 +2,13 @@
  * Caches the hashes of what the operator would render from a spec. Rendering a cluster takes a millisecond, and the
  * hashes are needed several times per reconcile.
  */
+
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
-import type { Observation } from "../../core/model/observation.ts";
+import type { DesiredHashes } from "../../core/desired/hashes-and-config-changes.ts";
+import type { SettingsRecord } from "../../core/model/settings/settings-record.ts";
 import type { Engine } from "../../core/model/spec/engine-capabilities.ts";
-
-export type Hashes = Pick<
-  Observation,
-  "specHash" | "restartHash" | "templateHash" | "engineImage" | "sharedChanges" | "savedWith" | "config"
->;
 
 /** Computes the hashes. See src/jetcluster/core/desired/hashes-and-config-changes.ts. */
 export type ComputeHashes = (
@@ -19,21 +16,28 @@ export type ComputeHashes = (
   engine: Engine,
   /** The configuration that the members have read, by file name. */
   files: Readonly<Record<string, string>> | undefined,
-) => Hashes;
+  settings: SettingsRecord | undefined,
+) => DesiredHashes;
 
 export interface HashState {
-  hashes?: { readonly inputs: string; readonly value: Hashes };
+  hashes?: { readonly inputs: string; readonly value: DesiredHashes };
 }
 
 interface HashInputs {
   readonly cluster: JetCluster;
   readonly engine: Engine;
   readonly files: V1ConfigMap | undefined;
+  readonly settings?: SettingsRecord | undefined;
 }
 
-export function cachedHashes(state: HashState, compute: ComputeHashes, { cluster, engine, files }: HashInputs): Hashes {
-  const inputs = `${hashKey(cluster, engine)} ${files?.metadata?.resourceVersion}`;
-  if (state.hashes?.inputs !== inputs) state.hashes = { inputs, value: compute(cluster, engine, files?.data) };
+export function cachedHashes(
+  state: HashState,
+  compute: ComputeHashes,
+  { cluster, engine, files, settings }: HashInputs,
+): DesiredHashes {
+  const inputs = `${hashKey(cluster, engine)} ${files?.metadata?.resourceVersion} ${JSON.stringify(settings)}`;
+  if (state.hashes?.inputs !== inputs)
+    state.hashes = { inputs, value: compute(cluster, engine, files?.data, settings) };
   return state.hashes.value;
 }
 

@@ -103,7 +103,12 @@ export function readCaches(
       observeJetJobs({ jetJobs: deps.jetJobs, configMaps: caches.configMaps }, state, cluster, deps.elapsed()),
     nameConflicts: state.nameConflicts,
     rejectedRequests: rejectionFacts(state.rejectedWrites.current()),
-    ...cachedHashes(state, deps.hashes, { cluster, engine, files: caches.configMaps.get(namespace, names.config) }),
+    ...cachedHashes(state, deps.hashes, {
+      cluster,
+      engine,
+      files: caches.configMaps.get(namespace, names.config),
+      settings: statefulSet?.settings,
+    }),
   };
 }
 

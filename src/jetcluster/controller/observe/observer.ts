@@ -31,6 +31,7 @@ import type { PerClusterState } from "../per-cluster-state.ts";
 import { checkDeletedMembers, type DeletedMemberClients } from "../restore/check-deleted-members.ts";
 import type { TlsSource } from "../tls/tls-source.ts";
 import { tryOnce } from "../tls/try-default-tls.ts";
+import type { MemberSettingsSource } from "./ask-members-about-settings.ts";
 import { isUpToDate, mayResume, observeJobs, observeMinoritySides } from "./decide-when-to-list-jobs.ts";
 import { isAnyPending, pendingObjects } from "./find-pending-pods-and-pvcs.ts";
 import type { JobSource } from "./list-and-cache-jet-jobs.ts";
@@ -73,6 +74,7 @@ export interface ObserverDependencies extends CacheReaderDependencies {
   readonly warningEvents: WarningEventSource;
   readonly progress: ProgressSource;
   readonly stateSize: StateSizeSource;
+  readonly memberSettings: MemberSettingsSource;
   readonly markers: MarkerSource;
   readonly termination: TerminationSource;
   readonly load: LoadSource;
@@ -117,6 +119,7 @@ function queriedFacts(observation: Observation) {
     jobs: observation.jobs,
     sides: observation.sides,
     markers: observation.markers,
+    memberSettings: observation.memberSettings,
     heldPods: observation.heldPods,
     namespaceTerminating: observation.namespaceTerminating,
     limitedResources: observation.limitedResources,
@@ -155,11 +158,10 @@ async function observeCluster(
   const limitedResources = mayGetDefaultResources(cached) ? await deps.limitedResources(namespace, signal) : undefined;
   const namespaceLimits = await deps.namespaceLimits?.({ ...cached, members } as Observation, signal);
   const unread = { warningEvents: [], claimsAwaitingPod: [], archiveProgress: undefined, stateSize: undefined };
-  const tls = await deps.tls?.observe(
-    state,
-    { ...cached, members, jobs, sides, namespaceTerminating, ...unread },
-    signal,
-  );
+  const soFar = { ...cached, members, jobs, sides, namespaceTerminating, ...unread };
+  const tls = await deps.tls?.observe(state, soFar, signal);
+  const connected = observedLedger(cached)?.operation ? [] : completeMembership(cached, members);
+  const memberSettings = await deps.memberSettings.observe(state, soFar, connected, signal);
   const archiveProgress = await progressRequest;
   // Reread the caches, because a member may have exited during the queries and be back before the next reconcile.
   const cachedAfterQueries = readCaches(deps, state, cluster);
@@ -174,7 +176,10 @@ async function observeCluster(
   };
   const stateSize = deps.stateSize.observe(state, state.stateSizeRequest);
   const load = deps.load.observe(state, loadRequest(cached, members, jobs));
-  state.memoryRequest = memoryRequest({ ...cached, members } as Observation, completeMembership(cached, members));
+  state.memoryRequest = memoryRequest(
+    { ...cached, members, memberSettings } as Observation,
+    completeMembership(cached, members),
+  );
   const memory = deps.memory.observe(state, state.memoryRequest);
   // Requests take time, so the caches and the clock are read again to make all facts describe the same moment.
   const responses = { members, jobs, sides, namespaceTerminating, ...events, archiveProgress, stateSize, load, memory };
@@ -183,6 +188,7 @@ async function observeCluster(
     ...responses,
     cpu: state.loadSampler?.cpuPoints,
     markers,
+    memberSettings,
     deletedMembers,
     limitedResources,
     namespaceLimits,

@@ -1,9 +1,9 @@
 import type { V1ConfigMap } from "@kubernetes/client-node";
 import { childNames } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import type { DesiredContext } from "./desired-state-inputs.ts";
-import { engineFiles } from "./engine-config/render-config-files.ts";
 import { childMetadata } from "./labels-annotations-and-owner.ts";
 import { memberClassData } from "./pod/mount-operator-java-classes.ts";
+import { mountedFiles } from "./settings/settings-file.ts";
 
 /**
  * Builds the ConfigMap with the engine's configuration. It contains no secrets, because the kubelet supplies the
@@ -15,7 +15,7 @@ export function configMap(context: DesiredContext): V1ConfigMap {
     apiVersion: "v1",
     kind: "ConfigMap",
     metadata: childMetadata(context, childNames(context.cluster.metadata.name).config),
-    data: { ...engineFiles(context) },
+    data: { ...mountedFiles(context) },
     ...(binaryData && { binaryData }),
   };
 }

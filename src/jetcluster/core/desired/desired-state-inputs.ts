@@ -6,6 +6,7 @@ import { usesArchive } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { IpFamily } from "../../../api/jetcluster/spec/network-service-and-metrics.ts";
 import { helpersUseTls } from "../../../api/jetcluster/tls-status.ts";
 import type { DeclaredNames } from "../../../hazelcast/data-structure-config.ts";
+import type { SettingsRecord } from "../model/settings/settings-record.ts";
 import { desiredEdition, type Engine, engineCapabilities } from "../model/spec/engine-capabilities.ts";
 
 /** All inputs from which the child objects of a cluster are built. Equal contexts produce byte-identical objects. */
@@ -30,6 +31,8 @@ export interface DesiredContext {
   readonly archiveImagePullPolicy: "Always" | "IfNotPresent" | "Never";
   /** The IP family of the running members, which keep it until all of them stop. Undefined if no member is running. */
   readonly runningFamily?: IpFamily | undefined;
+  /** The record on the StatefulSet. */
+  readonly settingsRecord?: SettingsRecord | undefined;
   /** Whether clients may connect. */
   readonly clientAccess: "open" | "closed";
   /** Set once every member has TLS. It differs from the spec while TLS is turned on or off. */

@@ -1,5 +1,6 @@
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import type { Observation } from "../model/observation.ts";
+import type { SettingsRecord } from "../model/settings/settings-record.ts";
 import type { Engine } from "../model/spec/engine-capabilities.ts";
 import type { DesiredContext, OperatorSettings } from "./desired-state-inputs.ts";
 import { parseEngineFiles, serializationSettings, sharedChanges } from "./engine-config/detect-full-restart-changes.ts";
@@ -7,11 +8,13 @@ import { configFacts } from "./engine-config/extract-safety-settings.ts";
 import { type EngineFiles, engineFiles } from "./engine-config/render-config-files.ts";
 import { engineImageReference } from "./pod/engine-container.ts";
 import { templateHash } from "./pod/pod-template.ts";
+import { compareSettings } from "./settings/compare-settings.ts";
+import { settingsFileName } from "./settings/settings-file.ts";
 import { restartHash, specHash } from "./spec-and-restart-hashes.ts";
 
 export type DesiredHashes = Pick<
   Observation,
-  "specHash" | "restartHash" | "templateHash" | "engineImage" | "sharedChanges" | "savedWith" | "config"
+  "specHash" | "restartHash" | "templateHash" | "engineImage" | "sharedChanges" | "savedWith" | "config" | "settings"
 >;
 
 /**
@@ -23,9 +26,10 @@ export function desiredHashes(
   cluster: JetCluster,
   engine: Engine,
   running: EngineFiles | undefined,
+  settingsRecord?: SettingsRecord,
 ): DesiredHashes {
   const steadyState = { clientAccess: "open", worksOnArchive: false, disruptionsAllowed: 0 } as const;
-  const context: DesiredContext = { ...desired, cluster, engine, ...steadyState };
+  const context: DesiredContext = { ...desired, cluster, engine, settingsRecord, ...steadyState };
   const files = engineFiles(context);
   const desiredConfig = parseEngineFiles(files);
   // The running files usually equal the desired ones, and comparing them is faster than parsing them.
@@ -36,6 +40,7 @@ export function desiredHashes(
       running: runningConfig === desiredConfig ? desiredFacts : runningConfig && configFacts(runningConfig),
       desired: desiredFacts,
     },
+    settings: compareSettings(context, running),
     specHash: specHash(context),
     restartHash: restartHash(context),
     templateHash: templateHash(context),
@@ -49,5 +54,5 @@ export function desiredHashes(
 }
 
 function areSameFiles(a: EngineFiles, b: EngineFiles): boolean {
-  return Object.keys({ ...a, ...b }).every((name) => a[name] === b[name]);
+  return Object.keys({ ...a, ...b }).every((name) => name === settingsFileName || a[name] === b[name]);
 }

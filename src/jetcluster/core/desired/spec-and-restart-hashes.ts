@@ -39,6 +39,7 @@ export function specHash(context: DesiredContext): string {
     resourceUpload: spec.resourceUpload,
     restartAt: cluster.metadata.annotations?.[annotation.restartAt],
     pings: usesPings(spec) || undefined,
+    logLevel: spec.logLevel,
     podTemplate: spec.podTemplate,
     serviceAccount: spec.serviceAccount,
     classPath: spec.classPath,

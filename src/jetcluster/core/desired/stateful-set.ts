@@ -5,6 +5,7 @@ import { type DesiredContext, desiredClusterName } from "./desired-state-inputs.
 import { childMetadata, selectorLabels } from "./labels-annotations-and-owner.ts";
 import { podTemplate } from "./pod/pod-template.ts";
 import { pvcTemplates } from "./pod/volumes.ts";
+import { desiredSettingsRecord } from "./settings/settings-file.ts";
 import { restartHash, specHash } from "./spec-and-restart-hashes.ts";
 
 /** The initial values of a new StatefulSet, which the planner decides. */
@@ -19,7 +20,9 @@ export interface StatefulSetInitialState {
  * template.
  */
 function templateAnnotations(context: DesiredContext, template: V1PodTemplateSpec): Record<string, string> {
+  const settings = desiredSettingsRecord(context);
   return {
+    ...(settings && { [annotation.settings]: JSON.stringify(settings) }),
     [annotation.specHash]: specHash(context),
     [annotation.restartHash]: restartHash(context),
     [annotation.clusterName]: desiredClusterName(context),

@@ -18,6 +18,7 @@ import type { Observation } from "../model/observation.ts";
 import { observedLedger } from "../model/observed-ledger.ts";
 import { claimFacts, podFacts, statefulSetFacts } from "../model/pods/kubernetes-objects-to-facts.ts";
 import type { PodFacts } from "../model/pods/pod-facts.ts";
+import type { MemberSettings } from "../model/settings/settings-facts.ts";
 import { desiredEdition, engineCapabilities, newestVersion } from "../model/spec/engine-capabilities.ts";
 import { resolveCluster } from "../model/spec/resolve-cluster.ts";
 import { withDefaultTls } from "../model/tls/default-tls.ts";
@@ -86,8 +87,15 @@ export function buildInitialObservation(
     warningEvents: [],
     claimsAwaitingPod: [],
     nameConflicts: objects.nameConflicts,
-    ...desiredHashes(operator, cluster, engine, objects.configMap?.data),
+    memberSettings: verdictsFromSpec(cluster),
+    ...desiredHashes(operator, cluster, engine, objects.configMap?.data, statefulSet?.settings),
   };
+}
+
+/** Assumes that the members accept an edit in place, unless the duty is turned off. */
+function verdictsFromSpec({ spec }: JetCluster): MemberSettings {
+  const isOff = spec.jvm.options.some((option) => option.includes("-Djetoperator.settingsInPlace=false"));
+  return { verdicts: isOff ? [{ pod: "", kind: "NeedsRestart", reason: "the duty is turned off" }] : [] };
 }
 
 /** Assumes that a JetJob that holds or wants the cluster's lock finishes, because the forecast does not simulate it. */

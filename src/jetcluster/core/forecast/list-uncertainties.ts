@@ -11,6 +11,7 @@ import type { ForecastStep } from "./describe-step.ts";
 export function listUncertainties(present: Observation, steps: readonly ForecastStep[]): string[] {
   const members = new Set(steps.flatMap((step) => step.members));
   const source = !present.statefulSet && steps.length > 0 ? describeUnreadSource(present.cluster.spec) : [];
+  if (steps.some(({ reason }) => reason === "SettingsChanged")) source.push(memberVerdicts);
   if (members.size === 0) return source;
   const existingPods = new Set(present.pods.map(({ name }) => name));
   const isStarted = steps.some(({ reason }) => podStartingReasons.includes(reason));
@@ -37,6 +38,9 @@ export function listUncertainties(present: Observation, steps: readonly Forecast
     ...(unlisted ? [`what happens to jobs beyond the first ${statusLimit.jobs}: the status does not list them`] : []),
   ];
 }
+
+const memberVerdicts =
+  "whether the members accept the settings: they refuse a mistake, and restart if a structure in use would change in more than a map's expiry, eviction or indexes";
 
 function describeUnreadSource({ restoreFrom, backup }: Observation["cluster"]["spec"]): string[] {
   if (restoreFrom) return ["whether the source in spec.restoreFrom can be read, and which maps and jobs it has"];

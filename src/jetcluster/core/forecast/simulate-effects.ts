@@ -31,7 +31,7 @@ export function applyEffect(observation: Observation, effect: Effect): Observati
     case "Scale":
       return resized(withLedger(observation, effect.ledger), effect.to);
     case "WriteLedger":
-      return withLedger(observation, effect.ledger);
+      return withSettings(withLedger(observation, effect.ledger), effect.settings);
     case "WriteTemplate":
       return templateWritten(withLedger(observation, effect.ledger));
     case "DeletePod": {
@@ -116,6 +116,20 @@ function withLedger(observation: Observation, ledger: Ledger): Observation {
   return { ...observation, statefulSet: { ...statefulSet, ...written } };
 }
 
+function withSettings(
+  observation: Observation,
+  written: Extract<Effect, { kind: "WriteLedger" }>["settings"],
+): Observation {
+  const { statefulSet, settings } = observation;
+  if (!written || !statefulSet || !settings?.edit) return observation;
+  return {
+    ...observation,
+    statefulSet: { ...statefulSet, settings: written.record, specHash: written.specHash },
+    templateHash: settings.edit.templateHash,
+    settings: undefined,
+  };
+}
+
 function newStatefulSet(observation: Observation, ledger: Ledger): StatefulSetFacts {
   const about = { uid: "forecast", replicas: 0, deleting: false };
   const written = { ledger: { kind: "ledger", ledger } as const, ledgerText: writeLedger(ledger) };
@@ -134,6 +148,7 @@ function templateWritten(observation: Observation): Observation {
     ...observation,
     statefulSet: { ...statefulSet, ...desiredTemplateFacts(observation) },
     sharedChanges: [],
+    settings: undefined,
     savedWith: { ...savedWith, running: savedWith.desired },
   };
 }

@@ -5,6 +5,7 @@ import type { MapStores } from "../../../api/jetcluster/maps/detect-map-stores.t
 import type { IpFamily } from "../../../api/jetcluster/spec/network-service-and-metrics.ts";
 import type { LedgerReading } from "../ledger/ledger-annotation.ts";
 import type { StampFacts } from "../ledger/pvc-recovery-annotation.ts";
+import type { SettingsRecord } from "./settings/settings-record.ts";
 
 export interface StatefulSetFacts {
   readonly uid: string;
@@ -26,6 +27,7 @@ export interface StatefulSetFacts {
   /** The map stores in the members' configuration. */
   readonly mapStores: MapStores | undefined;
   readonly templateHash: string | undefined;
+  readonly settings?: SettingsRecord | undefined;
   readonly engineImage?: string | undefined;
   /** The requests and limits of the engine container. Undefined if it has none. */
   readonly resources?: MemberResources | undefined;

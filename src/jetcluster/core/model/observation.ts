@@ -16,6 +16,7 @@ import type { MemoryFacts } from "./memory/memory-facts.ts";
 import type { NetworkVerdict } from "./network/policy-evidence.ts";
 import type { NamespaceLimits } from "./pods/namespace-limits.ts";
 import type { PodFacts, PreviousPod } from "./pods/pod-facts.ts";
+import type { DesiredSettings, MemberSettings } from "./settings/settings-facts.ts";
 import type { ConfigFacts, SharedSettingChange } from "./spec/config-facts.ts";
 import type { Engine } from "./spec/engine-capabilities.ts";
 import type { TlsFacts } from "./tls/tls-facts.ts";
@@ -109,6 +110,9 @@ export interface Observation {
    * The configuration that the running members have read, and the one that the spec gives them. Undefined if unknown.
    */
   readonly config?: { readonly running: ConfigFacts | undefined; readonly desired: ConfigFacts | undefined };
+  /** The settings that can change in place, and what the members say about them. */
+  readonly settings?: DesiredSettings | undefined;
+  readonly memberSettings?: MemberSettings | undefined;
   /** The hash of the pod template that this operator version would write. */
   readonly templateHash: string;
   /** The engine image that the spec requests. */

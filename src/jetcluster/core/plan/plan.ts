@@ -27,6 +27,7 @@ import { trackJetJobsToResubmit } from "./jobs/track-jet-jobs-to-resubmit.ts";
 import { applySpecChanges } from "./lifecycle/apply-spec-changes.ts";
 import { finishInterimBackup } from "./lifecycle/back-up-held-minority.ts";
 import { bootstrap } from "./lifecycle/bootstrap.ts";
+import { awaitSettings, awaitSettingsBeforeStop } from "./lifecycle/change-settings-in-place.ts";
 import { deleteUnwantedImageCheck } from "./lifecycle/check-new-image.ts";
 import { postponeChange } from "./lifecycle/choose-restart-or-rolling-update.ts";
 import { finishDeletion, syncFinalizer } from "./lifecycle/deletion.ts";
@@ -108,11 +109,13 @@ const rules: readonly Rule[] = [
     restoreAfterTotalLoss,
     restoreAfterPartialLoss,
     checkRequestedBackup,
+    awaitSettingsBeforeStop,
     withJobLockRespected(afterPartialRestore(stopIfRequested)),
     blockOnTotalLoss,
     leaveJobsOnHoldToJetJobs,
     resumeJobsOnHold,
     resumeNextWaitingJob,
+    awaitSettings,
     withJobLockRespected(afterPartialRestore(applySpecChanges)),
     // The cluster matches the spec. Let a JetJob replace its job, clean up, and report a change that waits for a maintenance window.
     grantJobLock,

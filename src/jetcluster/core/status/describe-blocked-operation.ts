@@ -7,6 +7,7 @@ import { currentOperation } from "../ledger/current-operation.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { ClusterContext } from "../model/cluster-context.ts";
 import { heldPods } from "../model/pods/held-pods.ts";
+import { isEditInPlace } from "../model/settings/edit-in-place.ts";
 import { targetReplicas } from "../model/spec/desired-and-current-replicas.ts";
 import { ineffectiveAcceptance } from "../model/spec/risk-acceptance-annotation.ts";
 import { isStopRequested, needsFullRestart, podSpecChanged } from "../model/spec/stop-or-restart-needed.ts";
@@ -76,6 +77,7 @@ function describePendingOperation(context: ClusterContext): string | undefined {
   const now = context.replicas;
   const wanted = targetReplicas(context);
   if (now !== wanted) return scalingText(now, wanted);
+  if (isEditInPlace(context)) return "The change of settings";
   if (needsFullRestart(context)) return fullRestartText;
   return podSpecChanged(context) && statefulSet?.templateHash !== templateHash ? rollingUpdateText : undefined;
 }

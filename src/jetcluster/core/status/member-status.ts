@@ -7,6 +7,7 @@ import { isJoining, isLiteMember } from "../model/membership/group-members-by-vi
 import type { MemberFacts } from "../model/membership/member-facts.ts";
 import { lacksJobClassesPatch, lacksKafkaPatch, workingAgentVersion } from "../model/pods/member-agents.ts";
 import { placementInUse } from "../model/pods/pod-zone-and-public-address.ts";
+import { membersBehind } from "../model/settings/edit-in-place.ts";
 import { type Assessment, largestView } from "./condition-inputs.ts";
 
 export function memberStatuses(assessment: Assessment): MemberStatus[] {
@@ -58,5 +59,8 @@ export function reportedClusterStates(assessment: Assessment): string | undefine
 
 export function countUpdatedMembers(assessment: Assessment): number {
   const applied = assessment.context.statefulSet?.templateHash;
-  return assessment.context.pods.filter((pod) => pod.templateHash === applied && !pod.terminating).length;
+  const behind = membersBehind(assessment.context).map(({ pod }) => pod);
+  return assessment.context.pods.filter(
+    (pod) => pod.templateHash === applied && !pod.terminating && !behind.includes(pod.name),
+  ).length;
 }

@@ -3,6 +3,7 @@ import type { JetClusterStatus } from "../../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { formatLocalTime } from "../../../lib/time-zone.ts";
 import { truncateText } from "../../../lib/truncate-text-and-format-time.ts";
+import { isEditInPlace, whySettingsNeedRestart } from "../model/settings/edit-in-place.ts";
 import { outdatedPods } from "../plan/checks/choose-next-outdated-pod.ts";
 import type { Postponed } from "../plan/step/step.ts";
 import type { Assessment } from "./condition-inputs.ts";
@@ -18,9 +19,17 @@ const rolloutTriggerText = `with the next change of the spec, or by the annotati
  */
 export function pendingTemplateStatus(assessment: Assessment): Pending {
   const { statefulSet, specHash, templateHash } = assessment.context;
-  if (!statefulSet?.templateHash) return {};
+  if (!statefulSet?.templateHash || isEditInPlace(assessment.context)) return {};
   if (assessment.step.kind === "done" && assessment.step.postponed) {
-    return { pendingTemplate: { hash: templateHash, reason: explainPostponed(assessment.step.postponed) } };
+    return {
+      pendingTemplate: {
+        hash: templateHash,
+        reason: truncateText(
+          `${explainPostponed(assessment.step.postponed)}${whySettingsNeedRestart(assessment.context)}`,
+          statusLimit.text,
+        ),
+      },
+    };
   }
   if (statefulSet.templateHash === templateHash) return outdatedPodsStatus(assessment, templateHash);
   const isOperatorChange = statefulSet.specHash === specHash;

@@ -80,6 +80,19 @@ final class Settings {
         return new TreeSet<>(map.getLocalMapStats().getIndexStats().keySet()).toString();
     }
 
+    /** Counts the keys, and says whether this member has used an index for that. */
+    static String keysBelow(IMap<Integer, ?> map, int key) {
+        long before = map.getLocalMapStats().getIndexedQueryCount();
+        int count = map.keySet(com.hazelcast.query.Predicates.lessThan("__key", key)).size();
+        return count + (map.getLocalMapStats().getIndexedQueryCount() > before ? " by index" : " by scan");
+    }
+
+    /** Whether the entry keeps the time of a read, which LRU needs. */
+    static String recordsRead(IMap<Integer, ?> map, int key) {
+        map.get(key);
+        return String.valueOf(map.getEntryView(key).getLastAccessTime() > 0);
+    }
+
     /** Runs a statement and returns the first column of each row. */
     static String sql(HazelcastInstance instance, String statement) {
         try (SqlResult result = instance.getSql().execute(statement)) {

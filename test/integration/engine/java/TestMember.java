@@ -37,7 +37,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code lookup millis name=value …} where the versioned job is on the class path,
  * {@code lateBackups command} (see {@link LateBackups}), {@code kafka command …} where KafkaJobs is on the class path,
  * and the commands of {@link Settings}: {@code configure kind name setting…}, {@code configured kind name setting…},
- * {@code index map type attribute…}, {@code indexes map}, {@code orders map count},
+ * {@code index map type attribute…}, {@code indexes map}, {@code keysBelow map key}, {@code recordsRead map key}, {@code orders map count},
  * {@code replicatedOrders replicatedMap count} and {@code sql statement}.
  * What it says of jobs is the engine's own Java API.
  */
@@ -168,6 +168,10 @@ public final class TestMember {
                 return Settings.addIndex(jet.getMap(command[1]), command[2], from(3, command));
             case "indexes":
                 return Settings.indexes(jet.getMap(command[1]));
+            case "keysBelow":
+                return Settings.keysBelow(jet.getMap(command[1]), Integer.parseInt(command[2]));
+            case "recordsRead":
+                return Settings.recordsRead(jet.getMap(command[1]), Integer.parseInt(command[2]));
             case "orders":
                 return Settings.putOrders(jet.getMap(command[1]), Integer.parseInt(command[2]));
             case "replicatedOrders":

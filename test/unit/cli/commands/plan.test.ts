@@ -8,6 +8,7 @@ import {
   label,
   managedBy,
 } from "../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { configMap } from "../../../../src/jetcluster/core/desired/config-map.ts";
 import { desiredHashes } from "../../../../src/jetcluster/core/desired/hashes-and-config-changes.ts";
 import { statefulSet } from "../../../../src/jetcluster/core/desired/stateful-set.ts";
 import type { Ledger } from "../../../../src/jetcluster/core/ledger/ledger.ts";
@@ -49,6 +50,7 @@ function storeRunningCluster(spec: object = {}, ledgerFields: Partial<Ledger> = 
   const ledger = formedLedger(3, { uid: orders.metadata.uid, ...ledgerFields });
   const made = statefulSet(context, { replicas: 3, ledger: writeLedger(ledger) });
   const ref = { name: "orders", namespace: "shop", resourceVersion: "1", labels: { [label.cluster]: "orders" } };
+  const files = configMap(context);
   const uid = "uid-of-statefulset";
   const { templateHash } = desiredHashes(operator, orders, engine, undefined);
   const pods = [0, 1, 2].map((ordinal) => ({
@@ -69,6 +71,7 @@ function storeRunningCluster(spec: object = {}, ledgerFields: Partial<Ledger> = 
   }));
   Object.assign(api.objects, {
     jetclusters: [orders],
+    configmaps: [{ ...files, metadata: { ...files.metadata, ...ref, name: "orders-config" } }],
     pods,
     statefulsets: [{ ...made, metadata: { ...made.metadata, ...ref, uid } }],
     persistentvolumeclaims: [
@@ -101,6 +104,19 @@ async function planSteps(spec: object): Promise<unknown> {
 const writes = () => api.requests.filter((line) => !line.startsWith("GET ") && !line.includes("dryRun=All"));
 
 describe("plan", () => {
+  test("says that new settings restart nothing, and that they expire entries", async () => {
+    storeRunningCluster();
+    const config = { hazelcast: { map: { sessions: { "time-to-live-seconds": 60 } } } };
+    expect(await planSteps({ replicas: 3, config })).toEqual({ code: 0, ends: "Done", steps: ["SettingsChanged"] });
+    expect((await plan(manifest({ replicas: 3, config }))).printed).toMatch(
+      /no\s+member.*map sessions: .*expire\s+60/s,
+    );
+    const jvm = { heapPercent: 50 };
+    expect(await planSteps({ replicas: 3, config, jvm })).toMatchObject({
+      steps: expect.arrayContaining(["RolledOut"]),
+    });
+  });
+
   test("lists the operator's steps and writes nothing", async () => {
     storeRunningCluster();
     expect(await planSteps({ replicas: 5 })).toEqual({

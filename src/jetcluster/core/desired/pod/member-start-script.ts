@@ -6,9 +6,11 @@ import { terminationLog } from "../../../../lib/pod-template-fragment.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { maskFunctionScript } from "../engine-config/inject-config-secrets.ts";
 import { discoveryDnsName } from "../engine-config/member-discovery-config.ts";
+import { hasSettingsFile, settingsFileName } from "../settings/settings-file.ts";
 import { setMaxHeap } from "./jvm-heap-size.ts";
 import { loadAgent } from "./mount-operator-java-classes.ts";
 import { engineOverrides } from "./user-pod-template-overrides.ts";
+import { configDirectory } from "./volumes.ts";
 import { waitForOwnAddress } from "./wait-for-own-address.ts";
 
 /**
@@ -109,6 +111,20 @@ const captureMaskedTerminationMessage = [
   "exec 3> >(masked >&3)",
 ].join("\n");
 
+/** The level is read from the file, because a variable of the pod would undo an edit in place when the container restarts. */
+const readLogLevel = `
+export DEFAULT_LOGGING_LEVEL="\${LOGGING_LEVEL:-INFO}"
+[ -r ${configDirectory}/${settingsFileName} ] && while read -r mark key level && [ "$mark" = "#" ]; do
+  [ "$key" = log-level: ] && export LOGGING_LEVEL="$level"
+done <${configDirectory}/${settingsFileName}
+`.trim();
+
+function setLogLevel(context: DesiredContext): string[] {
+  const { logLevel } = context.cluster.spec;
+  if (hasSettingsFile(context)) return [readLogLevel];
+  return logLevel ? [`export LOGGING_LEVEL=${logLevel}`] : [];
+}
+
 /**
  * Builds the command of the engine container. In HotRestart mode, members do not wait for an ACTIVE cluster, because
  * their data is on their volumes and they start while the cluster is PASSIVE.
@@ -121,6 +137,7 @@ export function startCommand(context: DesiredContext, classPath: readonly string
     ...(keepsStateOnMemberVolumes(context) ? [] : [waitUntilActive, loadAgent(context)]),
     ...(engineOverrides(spec).envFrom ? [dropOwnedVariables] : []),
     setMaxHeap(context),
+    ...setLogLevel(context),
     // Append to the class path that the image and `spec.env` set.
     ...(classPath.length > 0 ? [`export CLASSPATH="\${CLASSPATH:+$CLASSPATH:}${classPath.join(":")}"`] : []),
     spec.config?.secrets?.length ? captureMaskedTerminationMessage : captureTerminationMessage,

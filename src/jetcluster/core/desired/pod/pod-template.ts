@@ -10,6 +10,7 @@ import { engineFiles } from "../engine-config/render-config-files.ts";
 import { podAnnotations, podLabels, selectorLabels } from "../labels-annotations-and-owner.ts";
 import { terminationGraceSeconds } from "../member-timeouts.ts";
 import { identityPart } from "../service-account.ts";
+import { filesToHash, hasSettingsFile, settingsFileName } from "../settings/settings-file.ts";
 import { memberTlsPart } from "../tls/mount-tls-files.ts";
 import { engineContainer } from "./engine-container.ts";
 import { defaultMemberId, passwdPart } from "./mount-etc-passwd.ts";
@@ -36,15 +37,15 @@ export function podTemplate(context: DesiredContext): V1PodTemplateSpec {
 }
 
 /**
- * Returns the hash of the pod template and the configuration files. The files are included because members read them
- * only at startup. If the hash differs from the one on the StatefulSet, the template is pending.
+ * Returns the hash of the pod template and the configuration files. The files are included because members read most
+ * of their content only at startup. If the hash differs from the one on the StatefulSet, the template is pending.
  */
 export function templateHash(context: DesiredContext): string {
   return hashWithFiles(templateWithoutHash(context), context);
 }
 
 function hashWithFiles(template: V1PodTemplateSpec, context: DesiredContext): string {
-  return contentHash({ template, files: engineFiles(context) });
+  return contentHash({ template, files: filesToHash(context) });
 }
 
 function templateWithoutHash(context: DesiredContext): V1PodTemplateSpec {
@@ -106,7 +107,10 @@ function podSpec(context: DesiredContext, parts: readonly PodPart[]): V1PodSpec 
     ...scheduling(context),
     ...containers(context, parts),
     volumes: [
-      ...volumes(names.config, Object.keys(engineFiles(context))),
+      ...volumes(names.config, [
+        ...Object.keys(engineFiles(context)),
+        ...(hasSettingsFile(context) ? [settingsFileName] : []),
+      ]),
       ...parts.flatMap((part) => part.volumes ?? []),
       ...(overrides.volumes ?? []),
     ],

@@ -14,6 +14,7 @@ import { readLedger } from "../../ledger/ledger-annotation.ts";
 import { readStamp, type StampFacts } from "../../ledger/pvc-recovery-annotation.ts";
 import { extractTerminationCause } from "../../messages/extract-termination-cause.ts";
 import type { BudgetFacts, ClaimFacts, StatefulSetFacts } from "../child-object-facts.ts";
+import { readSettingsRecord } from "../settings/settings-record.ts";
 import { changedSecrets, normalWaitingReasons, unreadyContainer } from "./init-and-sidecar-status.ts";
 import { memberAddress, memberFamily, podFamilies } from "./ip-families.ts";
 import type { ContainerTermination, PodFacts } from "./pod-facts.ts";
@@ -43,6 +44,7 @@ export function statefulSetFacts(statefulSet: Raw<V1StatefulSet>): StatefulSetFa
     resources: (requests ?? limits) && { ...(requests && { requests }), ...(limits && { limits }) },
     mapStores: readMapStores(annotations[annotation.mapStores]),
     templateHash: annotations[annotation.templateHash],
+    settings: readSettingsRecord(annotations[annotation.settings]),
   };
 }
 

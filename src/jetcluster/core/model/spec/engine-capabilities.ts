@@ -13,6 +13,8 @@ export interface Engine {
    * shows it.
    */
   readonly readyEndpoint: boolean;
+  /** From 5.2, the agent can change the settings of data structures in place. */
+  readonly settingsInPlace: boolean;
   /** From 5.2, a single message lists the jobs with their names and statuses. */
   readonly jobSummaryList: boolean;
   /** From 5.3, the split-brain protection of a suspended job can be switched off and on, which refreshes its quorum. */
@@ -46,6 +48,7 @@ export function engineCapabilities(version: string, edition: Engine["edition"]):
     edition,
     readyEndpoint: platform && minor >= 2,
     jobSummaryList: platform && minor >= 2,
+    settingsInPlace: platform && minor >= 2,
     jobConfigUpdate: platform && minor >= 3,
     demotion: platform && minor >= 4,
   };

@@ -24,6 +24,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { missingJobs } from "../../model/loss/detect-vanished-jobs.ts";
 import { findLoss, hasLoss } from "../../model/loss/list-unresolved-losses.ts";
 import { doubtAboutCopy, partialLossSinceArchive } from "../../model/loss/partial-loss-since-archive.ts";
+import { membersBehind } from "../../model/settings/edit-in-place.ts";
 import { runningClusterName } from "../../model/spec/stop-or-restart-needed.ts";
 import { isNewBesideBucket } from "../ask-before-empty-start.ts";
 import { backupBlocker, defaultBackupsLackVolume } from "../checks/archive/archive-volume-usable.ts";
@@ -45,6 +46,8 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
   const isLost = hasLoss(context, "Total") || partial?.certain || findLoss(context, "BeforeStop")?.certain;
   // Backups already pause for a request, so that none starts as the lock is granted and none keeps a JetJob waiting.
   const isJobBeingReplaced = ledger.jobLock !== undefined || nextLockRequest(context) !== undefined;
+  // A backup would keep a removed entry that a member still has, as if a client had added it.
+  const hasOtherSettings = membersBehind(context).length > 0;
   const pinned = [
     partialRestoreSource(context),
     ledger.archive?.repairSource?.nonce,
@@ -59,7 +62,7 @@ export function backupSource(context: ClusterContext): BackupSource | undefined 
     ...connectionSettings(context),
     ...(context.config?.running && { declared: context.config.running.declared }),
     clusterId:
-      isRunningNormally(ledger) && !isLost && !isJobBeingReplaced && !isRestoringPart(context)
+      isRunningNormally(ledger) && !isLost && !isJobBeingReplaced && !isRestoringPart(context) && !hasOtherSettings
         ? ledger.clusterId
         : undefined,
     ...((partial || withholdsUploads(context)) && { staysOnVolume: true }),

@@ -8,11 +8,12 @@ import { anySidecarFails } from "../checks/when-to-ignore-unready-sidecars.ts";
 import { beginRollingUpdate } from "../scaling/rolling-update.ts";
 import { updateRemainingPods } from "../scaling/update-remaining-pods.ts";
 import { blocked, type Postponed, type Step } from "../step/step.ts";
+import { changeSettingsInPlace } from "./change-settings-in-place.ts";
 import { fullRestart } from "./full-cluster-restart.ts";
 
 /**
- * Applies a changed pod spec, with either a full restart or a rolling update. If maintenance windows are configured,
- * the change begins only inside one of them. If the operator would refuse the edit, it does so immediately, so that the
+ * Applies a changed pod spec in place, with a full restart or with a rolling update. If maintenance windows are configured,
+ * a restart begins only inside one of them. If the operator would refuse the edit, it does so immediately, so that the
  * user does not learn of the refusal only when the window opens.
  */
 export function changePods(context: LedgerContext): Step | undefined {
@@ -43,6 +44,8 @@ function pendingPodChange(context: LedgerContext): PodChange | undefined {
     ? (protectionNotRaisedAbove(context, size) ?? defaultTlsFitsSpec(context) ?? certificatesIssued(context))
     : undefined;
   if (unusable) return { kind: "Rollout", step: blocked(unusable), restartsMembers: true };
+  const inPlace = changeSettingsInPlace(context);
+  if (inPlace) return { kind: "Rollout", step: inPlace, restartsMembers: false };
   if (needsFullRestart(context)) {
     return { kind: "Restart", step: fullRestart(context), restartsMembers: !noPodRuns(context) };
   }

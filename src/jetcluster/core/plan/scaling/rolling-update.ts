@@ -4,6 +4,7 @@ import type { ClusterContext, LedgerContext } from "../../model/cluster-context.
 import { observationTime } from "../../model/observation.ts";
 import { anyCannotJoin, nonMembers, noPodRuns } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import type { PodFacts } from "../../model/pods/pod-facts.ts";
+import { whySettingsNeedRestart } from "../../model/settings/edit-in-place.ts";
 import { stopPolicy } from "../../model/spec/deletion-waivers.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import {
@@ -96,7 +97,11 @@ function writeTemplate(context: LedgerContext, accepted?: string): Step {
     accepted,
   );
   const { version } = context.engine;
-  return planEffect(context, { kind: "WriteTemplate", ledger: { ...next, version } }, "writing the new pod template");
+  return planEffect(
+    context,
+    { kind: "WriteTemplate", ledger: { ...next, version } },
+    `writing the new pod template${whySettingsNeedRestart(context)}`,
+  );
 }
 
 function hasNonMember(context: ClusterContext): boolean {

@@ -6,6 +6,7 @@ import type { NoticeCode } from "../../../../api/reasons/cluster-notices.ts";
 import type { ArchiveAttempt } from "../../desired/archive/archive-job.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
 import type { ClusterState } from "../../model/membership/member-facts.ts";
+import type { SettingsRecord } from "../../model/settings/settings-record.ts";
 import type { NextWindow } from "../../model/spec/maintenance-windows.ts";
 import type { AcceptedAction } from "../../model/spec/risk-acceptance-annotation.ts";
 
@@ -41,7 +42,12 @@ export type Effect =
       readonly ledger: Ledger;
       readonly requiredState?: ClusterState;
     }
-  | { readonly kind: "WriteLedger"; readonly ledger: Ledger }
+  /** With `settings`, the same patch replaces their record and the spec's hash, and leaves the template as it is. */
+  | {
+      readonly kind: "WriteLedger";
+      readonly ledger: Ledger;
+      readonly settings?: { readonly record: SettingsRecord; readonly specHash: string };
+    }
   /** Writes the configuration files, then the pod template, the hashes and the ledger in one patch. */
   | { readonly kind: "WriteTemplate"; readonly ledger: Ledger }
   /** Deletes a pod gracefully, with its UID as a precondition. */
@@ -96,9 +102,15 @@ export interface Blocker extends Obstacle<BlockReason, AcceptedAction> {
   readonly notices?: readonly NoticeCode[];
 }
 
-/** The reasons of the warning events for effects that lose data, or leave a job or a PVC behind. */
+/** The reasons of the warning events for effects that lose data, restart members unexpectedly, or leave a job or a PVC behind. */
 export type Warning =
-  "BackupFailed" | "ClaimRecreated" | "DataDropped" | "JobLeftBehind" | "RestoreCanceled" | "StateNotSaved";
+  | "BackupFailed"
+  | "ClaimRecreated"
+  | "DataDropped"
+  | "JobLeftBehind"
+  | "RestoreCanceled"
+  | "SettingsNeedRestart"
+  | "StateNotSaved";
 
 export type Step =
   | {

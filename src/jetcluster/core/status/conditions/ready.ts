@@ -136,6 +136,7 @@ function isBookkeepingOnly(assessment: Assessment): boolean {
   if (onlyUpdatesBucket(assessment)) return true;
   if (assessment.step.kind !== "effect" || assessment.step.effect.kind !== "WriteLedger" || !hasDesiredSize(assessment))
     return false;
+  if (assessment.step.effect.settings) return false;
   const { ledger } = assessment.step.effect;
   // A change of the spec that waited for the lock, or that is refused, is not fulfilled by granting or releasing it.
   const movesLock = ledger.jobLock?.token !== assessment.ledger?.jobLock?.token;

@@ -59,7 +59,8 @@ describe("reverts manual changes to the StatefulSet", () => {
 
   test("all annotations at once, except the ledger, which the planner recovers", () => {
     const live = edited(({ metadata }) => delete metadata!.annotations);
-    const { [annotation.ledger]: _, ...hashes } = edited(() => {}).metadata!.annotations!;
+    // The spec cannot tell which settings the members have, so their record returns only with the next template.
+    const { [annotation.ledger]: _, [annotation.settings]: __, ...hashes } = edited(() => {}).metadata!.annotations!;
     expect(reverted(live).metadata?.annotations).toEqual(hashes);
   });
 });

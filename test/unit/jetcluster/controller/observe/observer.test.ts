@@ -209,6 +209,7 @@ test("reads the events of a member that terminated during the poll, because it m
     memory: { observe: () => undefined },
     load: { observe: () => undefined },
     markers: { observe: async () => undefined, isRetryDue: () => false },
+    memberSettings: { observe: async () => undefined },
     splitReports: { observe: async (_: unknown, { members }: { members: unknown }) => members },
     termination: { observe: async () => undefined, releaseAll: () => {} },
     progress: { observe: async () => undefined },
@@ -254,6 +255,7 @@ test("queries the members again when the job list has a different cluster ID, be
     memory: { observe: () => undefined },
     load: { observe: () => undefined },
     markers: { observe: async () => undefined, isRetryDue: () => false },
+    memberSettings: { observe: async () => undefined },
     splitReports: { observe: async (_: unknown, { members }: { members: unknown }) => members },
     termination: { observe: async () => undefined, releaseAll: () => {} },
     progress: { observe: async () => undefined },
@@ -289,6 +291,7 @@ test("polls the archive pod for its progress in every observation", async () => 
     memory: { observe: () => undefined },
     load: { observe: () => undefined },
     markers: { observe: async () => undefined, isRetryDue: () => false },
+    memberSettings: { observe: async () => undefined },
     splitReports: { observe: async (_: unknown, { members }: { members: unknown }) => members },
     termination: { observe: async () => undefined, releaseAll: () => {} },
     progress: {

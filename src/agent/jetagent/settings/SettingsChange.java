@@ -1,0 +1,91 @@
+package jetagent.settings;
+
+import com.hazelcast.config.Config;
+import com.hazelcast.config.MapConfig;
+import com.hazelcast.core.HazelcastInstance;
+import java.util.ArrayList;
+import java.util.List;
+import jetagent.engine.ConfigSection;
+import jetagent.engine.LiveMap;
+
+/** Takes a member from the settings that it has to those of a file. Applying the same file again changes nothing. */
+final class SettingsChange {
+    /** A map whose creation began before the new entries were published is listed after this time. */
+    private static final long CREATION_MILLIS = 100;
+
+    private final HazelcastInstance member;
+    private final LogLevel logLevel;
+    private final SectionChange maps;
+    private final List<SectionChange> others = new ArrayList<>();
+
+    private SettingsChange(HazelcastInstance member, SettingsFile file) throws Refusal, ReflectiveOperationException {
+        this.member = member;
+        Config parsed = file.parse();
+        maps = new SectionChange(ConfigSection.ofMaps(member), file, parsed);
+        maps.validate();
+        for (ConfigSection section : ConfigSection.ofOtherStructures(member)) {
+            SectionChange change = new SectionChange(section, file, parsed);
+            change.validate();
+            others.add(change);
+        }
+        logLevel = new LogLevel(file);
+    }
+
+    /** Changes nothing. Every mistake is looked for first, because a restart would apply it. */
+    static SettingsChange check(HazelcastInstance member, SettingsFile file) throws Exception {
+        SettingsChange change = new SettingsChange(member, file);
+        for (MapChange map : change.changedMaps()) {
+            map.requireValid();
+        }
+        if (ConfigSection.prefersDynamicEntries(member)) {
+            throw Refusal.needsRestart("the member prefers the configurations of clients");
+        }
+        change.requireNoRestart();
+        return change;
+    }
+
+    void apply() throws Exception {
+        // A new proxy would build a published index on all partitions at once, which pauses jobs.
+        for (MapChange map : changedMaps()) {
+            map.buildIndexes();
+        }
+        requireNoRestart();
+        maps.publish();
+        for (SectionChange section : others) {
+            section.publish();
+        }
+        updateMaps();
+        Thread.sleep(CREATION_MILLIS);
+        updateMaps();
+        logLevel.apply();
+    }
+
+    private void requireNoRestart() throws Refusal, ReflectiveOperationException {
+        for (MapChange map : changedMaps()) {
+            map.requireNoRestart();
+        }
+        for (SectionChange section : others) {
+            section.requireSameForStructuresInUse();
+        }
+    }
+
+    private void updateMaps() throws Exception {
+        for (MapChange map : changedMaps()) {
+            map.requireNoRestart();
+            map.buildIndexes();
+            map.update();
+        }
+    }
+
+    private List<MapChange> changedMaps() throws Refusal, ReflectiveOperationException {
+        List<MapChange> changed = new ArrayList<>();
+        for (LiveMap map : LiveMap.all(member)) {
+            MapConfig before = (MapConfig) maps.before(map.name);
+            MapConfig after = (MapConfig) maps.after(map.name);
+            if (!before.equals(after)) {
+                changed.add(new MapChange(map, before, after));
+            }
+        }
+        return changed;
+    }
+}
