@@ -42,6 +42,20 @@ export function loadMaps(context: RolloutContext): JobStep | undefined {
   return isDone ? undefined : begin({ ...context, imported }, "load");
 }
 
+/**
+ * A load that is refused leaves no job running. While a question was open, the source may have deleted the copy, or
+ * a map may have got entries, so the old job is given up only after a recent import.
+ */
+export function repeatOldImport(context: RolloutContext): JobStep | undefined {
+  const { ledger, rollout, active, now } = context;
+  const imported = importOfRollout(ledger);
+  const begun = ledger.copies?.find(({ name }) => name === imported?.snapshot);
+  if (!active || rollout.lock || !begun || !imported?.source.maps?.length) return undefined;
+  // The import itself may take one deadline, and a slow one must not be repeated for ever.
+  if (now - Date.parse(begun.at) <= 2 * helperDeadlineMillis(context)) return undefined;
+  return record(context, { rollout: { ...rollout, import: undefined } }, "checking the copy and the maps again");
+}
+
 /** The ledger cannot know what a loss or a restore has done to the entries, but either replaces a member. */
 function isStillValid({ cluster }: RolloutContext, { members = [] }: Attempt): boolean {
   return members.every((uuid) => cluster.members.includes(uuid));
@@ -120,7 +134,7 @@ function awaitSourceVolume(context: ImportContext, task: Task): JobStep | undefi
 }
 
 function follow(context: ImportContext, attempt: Attempt): JobStep {
-  const { engine, imported, rollout, sourceVolume, now } = context;
+  const { engine, imported, jetJob, rollout, sourceVolume, now } = context;
   if (engine.imported) return recordResult(context, attempt, engine.imported);
   const helper = findHelper(context, attempt.attempt);
   // The source may need its volume to save members that are about to end, so the reader always gives way.
@@ -137,7 +151,9 @@ function follow(context: ImportContext, attempt: Attempt): JobStep {
       `the pod did not finish within ${limit / 1_000} s (spec.upgrade.progressDeadlineSeconds)`,
       "Lasting",
     );
-  if (imported.failure) return waitFor(describeImportFailure(imported.failure, "the operator is trying again"));
+  // A wait for the user would resume an old job that was suspended so that its maps could be cleared.
+  if (imported.failure && imported.failure.generation === jetJob.metadata.generation)
+    return waitFor(describeImportFailure(imported.failure, "the operator is trying again"));
   const pod = `the pod of the Job ${helper.name}`;
   return attempt.task === "import"
     ? inProgress("Preparing", `${pod} is reading spec.startFrom.copy`, "the job's state from the copy")

@@ -29,7 +29,7 @@ import {
 import { awaitLateSnapshot, endHangingJob, isHanging } from "../stop-job.ts";
 import { dropOutdatedRollout } from "./begin.ts";
 import { describeFailure, unmanagedJobs, uploadRefusal } from "./describe-failure.ts";
-import { importState } from "./import-copy.ts";
+import { importState, repeatOldImport } from "./import-copy.ts";
 import { acquireLock, releaseLock } from "./lock.ts";
 import { pinnedProgram, unpinRevertedRollback, warnOfOverwrittenJar } from "./pinned-jar.ts";
 import { beginStandbyPreparation } from "./standby-preparation.ts";
@@ -163,7 +163,8 @@ function proceedIfReady(context: RolloutContext, preparation: Preparation): JobS
   const outdatedAgents = agentsSupportStart(context, rollout.start);
   if (outdatedAgents) return waitFor(outdatedAgents);
   const backOff = rollout.failure?.reason === "CopyFailed" ? waitForRetry(context, rollout.failure) : undefined;
-  const next = backOff ?? (active && oldJobCanBeCopied(context, active)) ?? acquireLock(context);
+  const next =
+    backOff ?? (active && oldJobCanBeCopied(context, active)) ?? repeatOldImport(context) ?? acquireLock(context);
   if (next) return next;
   const revision = preparedRevision(context, preparation);
   return warnOfOverwrittenJar(context, revision, finishPreparation(context, revision));

@@ -87,6 +87,12 @@ describe("a start from a copy", () => {
     expect(commands(blocked, request({ maps: [] }))).toContainEqual(fromCopy(3));
   });
 
+  test("does not resume an old job that was suspended so that its map could be cleared", () => {
+    const blocked = settle(importing, failure(importing, 'the map "totals" has other entries'));
+    const suspended = settle(blocked, { spec: { suspend: true } });
+    expect(commands(suspended, { spec: { suspend: false } })).toEqual(["Cancel", fromCopy(3), deletion, "done"]);
+  });
+
   test("deletes the imported snapshot with a JetJob that has submitted nothing", () => {
     const loadingFirst = during("load", created, request());
     expect(commands(loadingFirst, { metadata: deleted })).toEqual([deletion, "done"]);
@@ -161,6 +167,18 @@ describe("the check against the program", () => {
     const asking = settle(importing, ...changes);
     expect(blockerOf(asking).observed).toContain(words);
     expect(commands(asking, { accept: "keep-state:2" })).toContainEqual(fromCopy(2));
+  });
+
+  test("reads the copy again before it touches the old job, if the answer comes late", () => {
+    const asking = settle(importing, found({ hasJournals: true }));
+    const tasks = (seconds: number) =>
+      run(edit(asking, { seconds }, { accept: "keep-state:2" }))
+        .map(planJob)
+        .flatMap((step) =>
+          step.kind === "effect" && step.effect.kind === "CreateHelper" ? step.effect.task.task : [],
+        );
+    expect(tasks(60)).toEqual(["copy", "load"]);
+    expect(tasks(1_800)).toEqual(["import", "copy", "load"]);
   });
 
   test("passes a merging sink if the original was suspended, and a Kafka job beside another job's journal", () => {
