@@ -111,6 +111,7 @@ export const fullOnlyFiles = [
     "launcher/deploy", // jobs/rollouts
   ]),
   ...paths("sim", ["kills"]), // simulation
+  ...paths("sim", ["kafka-replays"]), // user-histories
   // These are too slow to run before every merge.
   ...paths("e2e", ["failures/sequential-failures"]),
   ...paths("integration", ["engine/memory-accuracy", "engine/migration-units"]),

@@ -256,11 +256,12 @@ const copyAppliedWhole: JobInvariant = {
 
 /** `exactlyOnce` covers a time that is applied again. This covers the first output, which has no predecessor to compare with. */
 const replayStartsAtTime: JobInvariant = {
-  output({ base }, { requests, jobs, recordsLostAt }, { deployment: { program, initialSnapshot, sinceMillis } }) {
-    if (initialSnapshot !== undefined || jobs.some(({ hasCommitted }) => hasCommitted)) return undefined;
+  output({ base }, { requests, jobs, committed, recordsLostAt }, { deployment }) {
+    const { program, initialSnapshot, sinceMillis } = deployment;
+    if (initialSnapshot !== undefined || committed.program !== undefined) return undefined;
     const asked = requests.filter((each) => each.program === program).map(({ spec }) => spec.startFrom?.time);
     if (asked.length === 0 || asked.includes(undefined) || sinceMillis !== undefined) return undefined;
-    if (recordsLostAt >= 0) return base.excuse("recordsLost");
+    if (recordsLostAt >= (jobs[0]?.acceptedAt ?? 0)) return base.excuse("recordsLost");
     return `${program} was to read from ${asked.at(-1)} on, but has started without that time`;
   },
 };
