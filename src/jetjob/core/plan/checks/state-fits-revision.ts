@@ -5,6 +5,7 @@
 
 import type { Remedy } from "../../../../api/common/obstacle.ts";
 import { changedDefinitions, changedTopics } from "../../../../hazelcast/compare-sql-inputs.ts";
+import { isDetachedSnapshot } from "../../../../hazelcast/detached-snapshots.ts";
 import {
   changedFields,
   incompatibleChanges,
@@ -98,11 +99,16 @@ function statefulVertices({ engine, rollout }: RolloutContext): string[] {
   return [...new Set([...engine.statefulVertices, ...(rollout.statefulVertices ?? [])])].sort();
 }
 
-/** Returns the stages whose state the new revision has no stage for. */
+/**
+ * Returns the stages whose state the new revision has no stage for. A Kafka sink is named after its topic, and saves only its
+ * transactions, which a detached start leaves to the original. Such a start may therefore write to another topic.
+ */
 export function droppedStages(context: RolloutContext, vertices: readonly string[]): string[] {
-  if (context.rollout.start.kind === "Empty") return [];
+  const { start } = context.rollout;
+  if (start.kind === "Empty") return [];
   const kept = new Set(vertices);
-  return statefulVertices(context).filter((name) => !kept.has(name));
+  const isDetached = start.kind === "Snapshot" && isDetachedSnapshot(start.name);
+  return statefulVertices(context).filter((name) => !kept.has(name) && !(isDetached && name.startsWith("kafkaSink(")));
 }
 
 function everyVertexIsKept(context: RolloutContext, { vertices }: Preparation): JobBlocker | undefined {

@@ -187,6 +187,12 @@ describe("the check against the program", () => {
     expect(commands(importing, found({ hasJournals: true }), kafka)).toContainEqual(fromCopy(2));
   });
 
+  test("lets a Kafka sink have another topic only if its pending output is left to the original", () => {
+    const sink = { engine: { statefulVertices: ["kafkaSink(staged)"] } };
+    expect(commands(created, request({ original: "Running" }), sink).at(-1)).toBe("done");
+    expect(commands(created, request({ original: "Gone" }), sink)).toEqual(["wait StateWouldBeDropped"]);
+  });
+
   test("refuses to drop the state of a stage", () => {
     expect(commands(importing, found({}), { engine: { statefulVertices: ["total"] } })).toEqual([
       "wait StateWouldBeDropped",
