@@ -93,7 +93,8 @@ test("the nightly CronJob may restart its JetJob once that has completed, and no
 });
 
 /** API groups that appear in the documentation but require third-party CRDs. */
-const thirdPartyGroups = /^(argoproj\.io|kustomize\.toolkit\.fluxcd\.io|security\.istio\.io|monitoring\.coreos\.com)\//;
+const thirdPartyGroups =
+  /^(argoproj\.io|cert-manager\.io|kustomize\.toolkit\.fluxcd\.io|security\.istio\.io|monitoring\.coreos\.com)\//;
 
 /** The complete objects in the documentation, and the fragments, which begin with `spec:`. */
 const documentedObjects = userPages

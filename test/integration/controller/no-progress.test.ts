@@ -107,7 +107,12 @@ test("reports a JetJob whose reconciles keep failing, even before its first stat
   const broken = { get: () => expect.fail("the cache is broken") };
   const reconcile = createJobReconciler({
     client: api.client,
-    caches: { jetJobs: { get: () => job }, configMaps: broken, jobs: { byIndex: () => [] } },
+    caches: {
+      jetJobs: { get: () => job },
+      jetClusters: { get: () => undefined },
+      configMaps: broken,
+      jobs: { byIndex: () => [] },
+    },
     engine: {},
     events: { record: (event: EventRecord) => events.push(event) },
     now: () => now,
