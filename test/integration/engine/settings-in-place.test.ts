@@ -125,6 +125,12 @@ describe.each(enginesToTest().filter((version) => !version.startsWith("4.")))("o
     expect(await first.command("keysBelow blobs 120")).toBe("120 by index");
   });
 
+  test("a map that was opened before the edit, and has never had an entry, gets the index", async () => {
+    for (const member of cluster.members) expect(await member.command("indexes unused")).toBe("[]");
+    await apply(edited({ map: { unused: { indexes: [{ name: "keys", type: "SORTED", attributes: ["__key"] }] } } }));
+    for (const member of cluster.members) expect(await member.command("indexes unused")).toBe("[keys]");
+  });
+
   test("LRU counts the reads of existing entries, and a smaller limit evicts", async () => {
     const blobs = (size: number) => ({
       map: {

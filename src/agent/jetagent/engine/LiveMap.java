@@ -140,8 +140,19 @@ public final class LiveMap {
         return values;
     }
 
-    /** A partition that arrives later is indexed by its migration, because the first operation registers the index. */
     public void buildIndex(IndexConfig index) throws ExecutionException, InterruptedException {
+        buildIndex(engine, name, index);
+    }
+
+    /** Creates the map on this member if it has only a proxy. */
+    public static void buildIndex(HazelcastInstance member, String name, IndexConfig index)
+            throws ExecutionException, InterruptedException {
+        buildIndex(MemberInternals.engineOf(member), name, index);
+    }
+
+    /** A partition that arrives later is indexed by its migration, because the first operation registers the index. */
+    private static void buildIndex(NodeEngine engine, String name, IndexConfig index)
+            throws ExecutionException, InterruptedException {
         for (int partition = 0; partition < engine.getPartitionService().getPartitionCount(); partition++) {
             if (engine.getPartitionService().getPartition(partition, false).isLocal()) {
                 long start = System.nanoTime();

@@ -94,8 +94,12 @@ final class MapChange {
     }
 
     private List<IndexConfig> newIndexes() {
-        List<IndexConfig> added = new ArrayList<>(ConfigSection.normalizedIndexes(map.name, after));
-        added.removeAll(ConfigSection.normalizedIndexes(map.name, current));
+        return addedIndexes(map.name, current, after);
+    }
+
+    static List<IndexConfig> addedIndexes(String name, MapConfig from, MapConfig to) {
+        List<IndexConfig> added = new ArrayList<>(ConfigSection.normalizedIndexes(name, to));
+        added.removeAll(ConfigSection.normalizedIndexes(name, from));
         return added;
     }
 

@@ -4,6 +4,7 @@ import com.hazelcast.config.Config;
 import com.hazelcast.config.InvalidConfigurationException;
 import com.hazelcast.config.NamedConfig;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import jetagent.engine.ConfigSection;
 
@@ -52,6 +53,10 @@ final class SectionChange {
                 throw Refusal.needsRestart(describe(name) + " is in use");
             }
         }
+    }
+
+    List<String> namesInUse() {
+        return section.namesInUse();
     }
 
     NamedConfig before(String structure) throws ReflectiveOperationException {

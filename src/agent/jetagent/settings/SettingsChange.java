@@ -1,6 +1,7 @@
 package jetagent.settings;
 
 import com.hazelcast.config.Config;
+import com.hazelcast.config.IndexConfig;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import java.util.ArrayList;
@@ -37,6 +38,10 @@ final class SettingsChange {
         for (MapChange map : change.changedMaps()) {
             map.requireValid();
         }
+        for (String name : change.maps.namesInUse()) {
+            // This refuses ambiguous patterns for a map that has only a proxy.
+            change.maps.after(name);
+        }
         if (ConfigSection.prefersDynamicEntries(member)) {
             throw Refusal.needsRestart("the member prefers the configurations of clients");
         }
@@ -57,7 +62,19 @@ final class SettingsChange {
         updateMaps();
         Thread.sleep(CREATION_MILLIS);
         updateMaps();
+        indexMapsWithProxy();
         logLevel.apply();
+    }
+
+    /** Only a new proxy builds the configured indexes, and the map may not exist on this member until much later. */
+    private void indexMapsWithProxy() throws Exception {
+        for (String name : maps.namesInUse()) {
+            MapConfig before = (MapConfig) maps.before(name);
+            MapConfig after = (MapConfig) maps.after(name);
+            for (IndexConfig index : MapChange.addedIndexes(name, before, after)) {
+                LiveMap.buildIndex(member, name, index);
+            }
+        }
     }
 
     private void requireNoRestart() throws Refusal, ReflectiveOperationException {

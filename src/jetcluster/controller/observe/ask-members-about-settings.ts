@@ -33,6 +33,8 @@ interface Kept {
   readonly outcome: Outcome;
   readonly since: number;
   readonly askedAt: number;
+  /** Whether an earlier answer has shown that the member lacked these settings. */
+  readonly hasLacked: boolean;
 }
 
 export interface MemberSettingsSource {
@@ -89,13 +91,15 @@ async function collectAnswers(
     return undefined;
   }
   const question = `${settings.hash} ${statefulSet?.settings?.edits}`;
-  const known = state.settingsAnswers?.question === question ? state.settingsAnswers.byMember : undefined;
+  const earlier = state.settingsAnswers?.question.startsWith(`${settings.hash} `) ? state.settingsAnswers : undefined;
+  const known = earlier?.question === question ? earlier.byMember : undefined;
   const refresh = async (member: KnownMember): Promise<[string, Kept]> => {
     const last = known?.get(member.uuid);
     if (last && elapsed() - last.askedAt < lifetimeMillis(last)) return [member.uuid, last];
     const target = selectMemberTarget([member], runningClusterName(observation));
     const outcome = target ? await ask(engine, target, settings, signal) : silent;
-    return [member.uuid, nextKept(last, { pod: member.pod, outcome, since: elapsed(), askedAt: elapsed() })];
+    const hasLacked = showsLack(earlier?.byMember.get(member.uuid));
+    return [member.uuid, nextKept(last, { pod: member.pod, outcome, since: elapsed(), askedAt: elapsed(), hasLacked })];
   };
   const byMember = new Map(await Promise.all(members.map(refresh)));
   state.settingsAnswers = { question, byMember };
@@ -106,6 +110,10 @@ async function collectAnswers(
 function lifetimeMillis({ outcome: { kind } }: Kept): number {
   if (kind === "Invalid") return settingsTiming.recheckMillis;
   return kind === "Accepted" || kind === "Applied" || kind === "NeedsRestart" ? Number.POSITIVE_INFINITY : 0;
+}
+
+function showsLack(kept: Kept | undefined): boolean {
+  return kept !== undefined && (kept.hasLacked || ["Accepted", "Behind", "Applying"].includes(kept.outcome.kind));
 }
 
 function nextKept(last: Kept | undefined, next: Kept): Kept {
@@ -157,11 +165,13 @@ function toVerdict(kept: Kept): NonNullable<MemberSettings["verdicts"]>[number] 
   return { pod, kind: outcome.kind === "Accepted" ? "Accepted" : "Checking" };
 }
 
-/** Silence is no reason for a restart, because the member has probably had the settings for a long time. */
+/** Silence alone is no reason for a restart, because a new operator process also asks about edits that are long past. */
 function toBehind(kept: Kept): NonNullable<MemberSettings["behind"]> {
   const { pod, outcome } = kept;
   if ("reason" in outcome) return [{ pod, failure: outcome.reason }];
-  if (outcome.kind === "Applied" || (outcome.kind === "Silent" && isOverdue(kept))) return [];
+  if (outcome.kind === "Applied") return [];
+  if (outcome.kind === "Silent" && isOverdue(kept))
+    return kept.hasLacked ? [{ pod, failure: "it has stopped answering" }] : [];
   return [
     { pod, ...(outcome.kind === "Behind" && isOverdue(kept) && { failure: "the kubelet has not updated its files" }) },
   ];
