@@ -58,8 +58,9 @@ export function openConnection(address: MemberAddress, onread?: OnReadOpts): Soc
 /**
  * A resumed session needs less than half the CPU time. It skips the check of the member's certificate, so it is offered
  * only with the credentials that made that check. Only a full handshake replaces it, so it ends with its first ticket.
+ * It is kept as text, because Node's buffer is a part of a block of 64 kB, which would stay in memory with it.
  */
-const sessions = new WeakMap<ClientTls, Map<string, Buffer>>();
+const sessions = new WeakMap<ClientTls, Map<string, string>>();
 /** Replaced pods leave their addresses behind. */
 const maxSessionsPerCluster = 32;
 
@@ -70,13 +71,13 @@ function openWithTls(options: MemberAddress, tls: ClientTls): TLSSocket {
   const socket = connectWithTls({
     ...options,
     secureContext,
-    session,
+    session: session === undefined ? undefined : Buffer.from(session, "latin1"),
     ...askForIssuedCertificate(tls),
     rejectUnauthorized: true,
   });
   const remember = (verified: Buffer) => {
     byHost.delete(options.host);
-    const [oldest = ""] = byHost.set(options.host, verified).keys();
+    const [oldest = ""] = byHost.set(options.host, verified.toString("latin1")).keys();
     if (byHost.size > maxSessionsPerCluster) byHost.delete(oldest);
   };
   socket.once("secureConnect", () => socket.isSessionReused() || socket.once("session", remember));

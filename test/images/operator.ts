@@ -62,7 +62,7 @@ function bundledFiles(): string[] {
 /** The image's entrypoint, user and environment. */
 export const operatorImageConfig: ImageConfig = {
   Entrypoint: [
-    ...["node", "--max-semi-space-size=4", "--initial-old-space-size=32", "--heap-growing-percent=25"],
+    ...["node", "--max-semi-space-size=4", "--initial-old-space-size=32", "--heap-growing-percent=15"],
     ...["--no-memory-reducer", "--no-parallel-scavenge", "--no-opt", "--no-maglev-inlining", "--max-lazy"],
     `${home}/${operatorBundle.main}`,
   ],

@@ -72,7 +72,7 @@ const minWatchMillis = 1_000;
  * A page is in memory three times while it is parsed. A ConfigMap can have up to 1 MiB, which is a hundred times as much
  * as most other objects.
  */
-const pageSize = ({ kind }: Resource) => (kind === "ConfigMap" ? 18 : 250);
+const pageSize = ({ kind }: Resource) => (kind === "ConfigMap" ? 6 : 250);
 
 /**
  * After this many consecutive rejections of a watch from the same version, the reflector relists. Otherwise it would

@@ -36,18 +36,18 @@ export interface Store<T> extends Lister<T> {
 
 const byController: IndexFunction = (object) => controllerOf(object)?.uid;
 
-/** The keys of the objects that have each value. */
-type Index = Map<string, Set<string>>;
+/** The keys of the objects that have each value. Most values have only one, for which a set would be four times as large. */
+type Index = Map<string, readonly string[]>;
 
 function addToIndex(index: Index, value: string | undefined, key: string): void {
-  if (value !== undefined) index.set(value, (index.get(value) ?? new Set<string>()).add(key));
+  if (value !== undefined) index.set(value, index.get(value)?.concat(key) ?? [key]);
 }
 
 function removeFromIndex(index: Index, value: string | undefined, key: string): void {
   if (value === undefined) return;
-  const keys = index.get(value);
-  keys?.delete(key);
-  if (keys?.size === 0) index.delete(value);
+  const keys = index.get(value)?.filter((other) => other !== key) ?? [];
+  if (keys.length === 0) index.delete(value);
+  else index.set(value, keys);
 }
 
 /** Creates a store that indexes objects by key and by controller. */
@@ -69,7 +69,7 @@ export function createStore<T = KubeObject>(): Store<T> {
   };
   const byIndex = (indexFunction: IndexFunction, value: string) => {
     const keys = (indexes.get(indexFunction) ?? buildIndex(indexFunction)).get(value) ?? [];
-    return [...keys].map((key) => objects.get(key) as T & KubeObject);
+    return keys.map((key) => objects.get(key) as T & KubeObject);
   };
   const put = (object: KubeObject, initial = false): StoreChange<T> | undefined => {
     const key = keyOf(object);

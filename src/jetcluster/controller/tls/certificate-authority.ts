@@ -10,8 +10,13 @@ import { validityMillis } from "../../core/model/tls/certificate-holders.ts";
 export interface Authority {
   /** In PEM. */
   readonly certificate: string;
-  /** @param subject Only with a `serverName` can the certificate accept connections. */
-  issue(subject: { readonly uri: string; readonly serverName?: string | undefined }, now: number): Promise<KeyPair>;
+  issue(subject: Subject, now: number): Promise<KeyPair>;
+}
+
+interface Subject {
+  readonly uri: string;
+  /** Only with it can the certificate accept connections. */
+  readonly serverName?: string | undefined;
 }
 
 const algorithm = { name: "ECDSA", namedCurve: "P-256", hash: "SHA-256" };
@@ -31,42 +36,53 @@ async function loadLibrary() {
  * @param known Certificates in PEM. The one for this key is reused, because each signature gives a different certificate.
  */
 export async function openAuthority(rootKey: Uint8Array, scope: string, known: readonly string[]): Promise<Authority> {
-  const x509 = await loadLibrary();
-  const { keys, name } = await deriveKeys(rootKey, scope);
-  const { KeyUsageFlags: usage, ExtendedKeyUsage: purpose } = x509;
-  const selfSign = async () =>
-    x509.X509CertificateGenerator.createSelfSigned({
-      ...{ name, keys, signingAlgorithm: algorithm, ...always },
-      extensions: [
-        new x509.BasicConstraintsExtension(true, 0, true),
-        new x509.KeyUsagesExtension(usage.keyCertSign | usage.cRLSign, true),
-        await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
-      ],
-    });
   return {
-    certificate: known.find((each) => certifies(each, keys.privateKey)) ?? toPem(await selfSign()),
-    async issue({ uri, serverName }, now) {
-      const { publicKey, privateKey } = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
-      const dnsNames = serverName === undefined ? [] : [{ type: "dns", value: serverName } as const];
-      const certificate = await x509.X509CertificateGenerator.create({
-        ...{ issuer: name, signingKey: keys.privateKey, signingAlgorithm: algorithm, publicKey },
-        subject: [{ CN: [uri.slice(uri.lastIndexOf("/") + 1)] }],
-        notBefore: new Date(now - backdateMillis),
-        notAfter: new Date(now + validityMillis),
-        extensions: [
-          new x509.BasicConstraintsExtension(false, undefined, true),
-          new x509.KeyUsagesExtension(usage.digitalSignature, true),
-          new x509.ExtendedKeyUsageExtension([purpose.clientAuth, ...dnsNames.map(() => purpose.serverAuth)]),
-          new x509.SubjectAlternativeNameExtension([{ type: "url", value: uri }, ...dnsNames]),
-          await x509.SubjectKeyIdentifierExtension.create(publicKey),
-          await x509.AuthorityKeyIdentifierExtension.create(keys.publicKey),
-        ],
-      });
-      return {
-        certificate: toPem(certificate),
-        key: String(KeyObject.from(privateKey).export({ type: "pkcs8", format: "pem" })),
-      };
-    },
+    certificate: await findOrSignCertificate(await deriveKeys(rootKey, scope), known),
+    // The keys are derived again, because they are rarely needed and OpenSSL keeps them in many small allocations.
+    issue: async (subject, now) => issue(await deriveKeys(rootKey, scope), subject, now),
+  };
+}
+
+type Signer = Awaited<ReturnType<typeof deriveKeys>>;
+
+async function findOrSignCertificate({ keys, name }: Signer, known: readonly string[]): Promise<string> {
+  const found = known.find((each) => certifies(each, keys.privateKey));
+  if (found !== undefined) return found;
+  const x509 = await loadLibrary();
+  const { KeyUsageFlags: usage } = x509;
+  const certificate = await x509.X509CertificateGenerator.createSelfSigned({
+    ...{ name, keys, signingAlgorithm: algorithm, ...always },
+    extensions: [
+      new x509.BasicConstraintsExtension(true, 0, true),
+      new x509.KeyUsagesExtension(usage.keyCertSign | usage.cRLSign, true),
+      await x509.SubjectKeyIdentifierExtension.create(keys.publicKey),
+    ],
+  });
+  return toPem(certificate);
+}
+
+async function issue({ keys, name }: Signer, { uri, serverName }: Subject, now: number): Promise<KeyPair> {
+  const x509 = await loadLibrary();
+  const { KeyUsageFlags: usage, ExtendedKeyUsage: purpose } = x509;
+  const { publicKey, privateKey } = await crypto.subtle.generateKey(algorithm, true, ["sign", "verify"]);
+  const dnsNames = serverName === undefined ? [] : [{ type: "dns", value: serverName } as const];
+  const certificate = await x509.X509CertificateGenerator.create({
+    ...{ issuer: name, signingKey: keys.privateKey, signingAlgorithm: algorithm, publicKey },
+    subject: [{ CN: [uri.slice(uri.lastIndexOf("/") + 1)] }],
+    notBefore: new Date(now - backdateMillis),
+    notAfter: new Date(now + validityMillis),
+    extensions: [
+      new x509.BasicConstraintsExtension(false, undefined, true),
+      new x509.KeyUsagesExtension(usage.digitalSignature, true),
+      new x509.ExtendedKeyUsageExtension([purpose.clientAuth, ...dnsNames.map(() => purpose.serverAuth)]),
+      new x509.SubjectAlternativeNameExtension([{ type: "url", value: uri }, ...dnsNames]),
+      await x509.SubjectKeyIdentifierExtension.create(publicKey),
+      await x509.AuthorityKeyIdentifierExtension.create(keys.publicKey),
+    ],
+  });
+  return {
+    certificate: toPem(certificate),
+    key: String(KeyObject.from(privateKey).export({ type: "pkcs8", format: "pem" })),
   };
 }
 

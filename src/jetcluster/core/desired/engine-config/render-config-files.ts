@@ -42,9 +42,10 @@ class EngineConfigError extends Error {
 
 /**
  * Caches the rendered files by spec object, which is never mutated. About a dozen callers need the files of the same
- * spec, and rendering and verifying them takes a millisecond.
+ * spec, and rendering and verifying them takes a millisecond. An idle cluster's files are rarely needed again.
  */
-const filesBySpec = new WeakMap<object, { readonly of: string; readonly files: EngineFiles }>();
+const filesBySpec = new Map<object, { readonly of: string; readonly files: EngineFiles }>();
+const maxCachedSpecs = 128;
 
 /**
  * Renders the engine's configuration files: `hazelcast.yaml` and, for standalone Jet 4.x, also `hazelcast-jet.yaml`.
@@ -57,7 +58,8 @@ export function engineFiles(context: DesiredContext): EngineFiles {
   const cached = filesBySpec.get(cluster.spec);
   if (cached?.of === of) return cached.files;
   const files = render(context);
-  filesBySpec.set(cluster.spec, { of, files });
+  const [oldest] = filesBySpec.set(cluster.spec, { of, files }).keys();
+  if (oldest && filesBySpec.size > maxCachedSpecs) filesBySpec.delete(oldest);
   return files;
 }
 
