@@ -1,7 +1,7 @@
 import * as z from "zod";
 import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
 import { type Answer, excerpt, known, unknown } from "../known-or-unknown.ts";
-import { createHttpPool, type HttpPoolLimits } from "./http-pool.ts";
+import { createHttpPool, type HttpPool, type HttpPoolLimits } from "./http-pool.ts";
 import { exchange, type HttpLimits, type HttpReply, type HttpRequest } from "./send-one-http-request.ts";
 import { parseStrictJson } from "./strict-json.ts";
 
@@ -120,6 +120,7 @@ export type ReadOnlyRestClient = Pick<EngineRest, "health" | "view" | "ready">;
 
 export interface PooledRestClient extends ReadOnlyRestClient {
   closeConnection(address: MemberAddress): void;
+  readonly isBeyondTlsLimit?: HttpPool["isBeyondTlsLimit"];
 }
 
 /**
@@ -144,6 +145,7 @@ export function createPooledRestClient(options: EngineRestOptions = {}): PooledR
     view: request(viewPath, (reply) => parseJsonReply(known(reply), viewSchema), unpooled.view),
     ready: request(readyPath, (reply) => parseReadyReply(known(reply)), unpooled.ready),
     closeConnection: pool.closeConnection,
+    isBeyondTlsLimit: pool.isBeyondTlsLimit,
   };
 }
 

@@ -30,6 +30,8 @@ export interface HttpPool {
    */
   recordResponse(address: MemberAddress): void;
   closeConnection(address: MemberAddress): void;
+  /** Whether each request to the member needs a handshake, because no more TLS connections may be kept. */
+  isBeyondTlsLimit(address: MemberAddress): boolean;
 }
 
 export interface HttpPoolLimits extends HttpLimits {
@@ -64,10 +66,13 @@ export function createHttpPool(
       member.wasUsed = false;
     }
   }, idleMillis).unref();
+  const isBeyondTlsLimit = (address: MemberAddress) =>
+    !hasRoomForTls() && !members.get(addressKey(address))?.connection && usesTls(address);
   return {
+    isBeyondTlsLimit,
     get(address, path) {
+      if (isBeyondTlsLimit(address)) return undefined;
       let member = members.get(addressKey(address));
-      if (!member?.connection && !hasRoomForTls() && usesTls(address)) return undefined;
       if (!member) {
         if (members.size >= maxConnections || addresses.refusal(address)) return undefined;
         member = { connection: undefined, wasUsed: true, failures: 0, suspendedUntil: 0 };

@@ -77,6 +77,8 @@ export const memberTiming = {
    * The reconcile may have to wait in the queue first.
    */
   timeoutReuseMillis: 10_000,
+  /** Idle members whose TLS connections are not kept take turns, and each is asked in one of this many polls. */
+  pollsPerTurn: 3,
   /** How often the full membership view is read from a member whose health response does not change. */
   fullQueryIntervalMillis: 60_000,
   /**

@@ -1,7 +1,10 @@
 import { once } from "node:events";
 import { createServer as createHttpsServer } from "node:https";
 import type { AddressInfo } from "node:net";
+import process from "node:process";
 import type { TLSSocket } from "node:tls";
+import { setFlagsFromString } from "node:v8";
+import { runInNewContext } from "node:vm";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { podOrLoopbackAddresses } from "../../../src/engine/allowed-address-policy.ts";
 import { tlsConnectionLimit } from "../../../src/engine/connection-pool-sizes.ts";
@@ -101,6 +104,27 @@ test("many other clusters displace neither an open connection nor a session", as
   expect(seen.handshakes).toEqual(["full", "full", "resumed", "resumed"]);
 });
 
+test("a session does not keep a block of Node's buffer pool in memory", async () => {
+  setFlagsFromString("--expose-gc");
+  const collectGarbage: () => void = runInNewContext("gc");
+  const bufferBytes = () => {
+    // The second collection waits until the buffers of the first are freed.
+    collectGarbage();
+    collectGarbage();
+    return process.memoryUsage().arrayBuffers;
+  };
+  const { answers } = await startMember();
+  const clusters = Array.from({ length: 40 }, credentials);
+  const before = bufferBytes();
+  for (const tls of clusters) {
+    use(tls);
+    expect(await answers()).toBe(true);
+    // Other work uses up the block between two handshakes.
+    for (let part = 0; part < 4; part++) Buffer.allocUnsafe(Buffer.poolSize / 4);
+  }
+  expect((bufferBytes() - before) / clusters.length).toBeLessThan(Buffer.poolSize / 2);
+});
+
 test("the pool keeps only the allowed number of TLS connections, also when that falls", async () => {
   vi.useFakeTimers({ toFake: ["setInterval"] });
   const pooled = createPooledRestClient({ addresses, limits: { responseTimeoutMillis: 60_000 } });
@@ -112,6 +136,7 @@ test("the pool keeps only the allowed number of TLS connections, also when that 
   use(credentials());
   limitKeptTlsConnections(() => 2);
   expect(await countHandshakesOfTwoPolls()).toEqual([1, 1, 2]);
+  expect(members.map(({ address }) => pooled.isBeyondTlsLimit?.(address))).toEqual([false, false, true]);
   limitKeptTlsConnections(() => 1);
   vi.advanceTimersByTime(60_000);
   expect(await countHandshakesOfTwoPolls()).toEqual([2, 0, 2]);

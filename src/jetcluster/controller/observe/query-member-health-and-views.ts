@@ -39,6 +39,7 @@ export interface MemberSource {
 export interface MemberState {
   /** The last response of each member, by pod UID. */
   memberResponses?: Map<string, CachedResponse> | undefined;
+  healthPolls?: number;
 }
 
 interface MemberQueryOptions {
@@ -135,7 +136,7 @@ export function createMemberSource(
     },
     async isUnchanged(state, signal) {
       const before = state.memberResponses ?? new Map<string, CachedResponse>();
-      const all = Array.from(before.values());
+      const all = takeTurn(state, Array.from(before.values()), pooledRest);
       const responses = await Promise.all(
         all.map((last) =>
           last.isSteady ? (pooledRest ?? unpooledRest).health(last.address, signal, healthPollTimeouts) : undefined,
@@ -158,6 +159,20 @@ export function createMemberSource(
       state.memberResponses = undefined;
     },
   };
+}
+
+/**
+ * Leaves out the members that would need a handshake and whose turn it is not. At least one member remains, and its health
+ * shows the size, state and safety of the whole cluster.
+ */
+function takeTurn(state: MemberState, all: readonly CachedResponse[], pooledRest?: PooledRestClient): CachedResponse[] {
+  const polls = state.healthPolls ?? 0;
+  state.healthPolls = polls + 1;
+  const turns = Math.min(all.length, memberTiming.pollsPerTurn);
+  return all.filter(
+    ({ isSteady, address }, index) =>
+      !isSteady || index % turns === polls % turns || !pooledRest?.isBeyondTlsLimit?.(address),
+  );
 }
 
 /** Returns whether all members that responded see the same members. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { known, unknown } from "../../../../../src/engine/known-or-unknown.ts";
-import type { EngineRest, Timeouts } from "../../../../../src/engine/rest/client.ts";
+import type { EngineRest, PooledRestClient, Timeouts } from "../../../../../src/engine/rest/client.ts";
 import { createMemberSource } from "../../../../../src/jetcluster/controller/observe/query-member-health-and-views.ts";
 import { naming } from "../../../../naming.ts";
 import { addressAt, observe } from "../../core/observation-fixture.ts";
@@ -239,4 +239,38 @@ test("reads the view again if the member has joined in between, because it would
   expect(await createMemberSource(rest, () => 0).observe({}, pods, options, signal)).toMatchObject([
     { view: [{ uuid: "b" }, { uuid: "a" }] },
   ]);
+});
+
+test.each<[number, number[], string[]]>([
+  [3, [], ["012", "012", "012", "012"]],
+  [3, [0, 1, 2], ["0", "1", "2", "0"]],
+  [3, [1, 2], ["0", "01", "02", "0"]],
+  [1, [0], ["0", "0", "0", "0"]],
+  [2, [0, 1], ["0", "1", "0", "1"]],
+  [5, [0, 1, 2, 3, 4], ["03", "14", "2", "03"]],
+])("of %i idle members, those beyond the TLS limit (%j) are polled in turn", async (size, beyond, expected) => {
+  const hosts = Array.from({ length: size }, (_, ordinal) => addressAt(ordinal));
+  const asked: number[] = [];
+  let clusterSize = size;
+  const rest: PooledRestClient = {
+    async health({ host }) {
+      asked.push(hosts.indexOf(host));
+      return known({ ...health, clusterSize });
+    },
+    view: async ({ host }) =>
+      known({ members: hosts.map((each) => ({ uuid: each, address: `[${each}]:5701`, local: each === host })) }),
+    ready: async () => known(true),
+    closeConnection: () => undefined,
+    isBeyondTlsLimit: ({ host }) => beyond.includes(hosts.indexOf(host)),
+  };
+  const source = createMemberSource(rest, () => 0, rest);
+  const cluster = {};
+  await source.observe(cluster, observe({ size }).pods, queryOptions, signal);
+  expect(asked.splice(0)).toHaveLength(size);
+  for (const members of expected) {
+    expect(await source.isUnchanged(cluster, signal)).toBe(true);
+    expect(asked.splice(0).join("")).toBe(members);
+  }
+  clusterSize++;
+  expect(await source.isUnchanged(cluster, signal)).toBe(false);
 });
