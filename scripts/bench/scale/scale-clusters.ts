@@ -30,13 +30,14 @@ interface ScaleClusters {
   edit(count: number, how: "one by one" | "at once"): Promise<Latency>;
   /** Simulates the loss of a node that hosted the last member of `count` clusters. */
   loseNode(count: number): Promise<void>;
-  /** @throws the first error that the fake node encountered */
+  /** @throws PermanentFailure if the fake node has failed or the operator has ended */
   check(): void;
 }
 
 export async function createScaleClusters(
   kubeconfig: string,
   { jobs, tls }: Pick<ScaleTask, "jobs" | "tls">,
+  checkOperator: () => void,
   signal: AbortSignal,
 ): Promise<ScaleClusters> {
   const client = createKubeClient({
@@ -67,6 +68,24 @@ export async function createScaleClusters(
       .filter(({ status }) => status?.conditions?.some(({ type, status: is }) => type === condition && is === "True"))
       .length;
   const ready = () => countWith("Ready");
+  const check = () => {
+    node.check();
+    checkOperator();
+  };
+  const untilAllAre = (condition: string, count: number, timeoutMillis: number) => {
+    let printedAt = Date.now();
+    const all = async () => {
+      check();
+      if (countWith(condition) === count) return true;
+      const progress = `${countWith(condition)} of ${count} are ${condition}`;
+      if (Date.now() - printedAt >= minute / 2) {
+        console.error(progress);
+        printedAt = Date.now();
+      }
+      throw new Error(progress);
+    };
+    return until(`all JetClusters to be ${condition}`, all, { timeoutMillis, everyMillis: 500 });
+  };
   let edits = 0;
 
   const measureEdit = async (index: number): Promise<number> => {
@@ -89,7 +108,7 @@ export async function createScaleClusters(
   };
 
   return {
-    check: () => node.check(),
+    check,
     async create(count) {
       const make = (index: number) => {
         const body = {
@@ -104,18 +123,12 @@ export async function createScaleClusters(
       await Promise.all(Array.from({ length: count }, (_, index) => make(index)));
     },
     async allReady(count, timeoutMillis) {
-      const all = async () => {
-        node.check();
-        if (ready() === count) return true;
-        throw new Error(`${ready()} of ${count} are Ready`);
-      };
-      await until("all JetClusters to be Ready", all, { timeoutMillis, everyMillis: 500 });
+      await untilAllAre("Ready", count, timeoutMillis);
     },
     async backUp(count) {
       // Earlier releases make no backups by default.
       if ((await startBackups(client)) === 0) return;
-      const all = async () => (countWith("BackedUp") === count ? true : undefined);
-      await until("all backups to be recorded", all, { timeoutMillis: 30 * minute, everyMillis: 500 });
+      await untilAllAre("BackedUp", count, 30 * minute);
     },
     async edit(count, how) {
       const indexes = Array.from({ length: count }, (_, index) => index);

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import process from "node:process";
 import { setTimeout as pause } from "node:timers/promises";
-import { run } from "../../../test/cluster/run.ts";
+import { PermanentFailure, run } from "../../../test/cluster/run.ts";
 import { startTestApiServer } from "../../../test/integration/api-server.ts";
 import { createScaleClusters } from "./scale-clusters.ts";
 import { podRange } from "./scale-node.ts";
@@ -64,11 +64,15 @@ const kubeconfig = await server.kubeconfigFor(operatorUser, ["system:masters"]);
 const operator = operatorProcess({ program, node, nodeOptions, kubeconfig, directory, memoryMiB, profile });
 const stopping = new AbortController();
 
+function checkOperator(): void {
+  if (operator.pid === undefined) throw new PermanentFailure("the operator has ended");
+}
+
 try {
   const storageClass = join(directory, "storage-class.yaml");
   writeFileSync(storageClass, delayedBindingStorageClass);
   await server.kubectl(["create", "-f", crd, "-f", storageClass]);
-  const clusters = await createScaleClusters(server.kubeconfig, task, stopping.signal);
+  const clusters = await createScaleClusters(server.kubeconfig, task, checkOperator, stopping.signal);
   const phases: Phase[] = [];
   const costNow = costMeter(operator, auditLog);
 
@@ -79,7 +83,6 @@ try {
     while (idleMillis < idleThresholdMillis) {
       await new Promise((resolve) => setTimeout(resolve, idleSampleMillis));
       clusters.check();
-      if (operator.pid === undefined) throw new Error(`the operator has ended: ${operator.logTail()}`);
       const cost = costNow();
       all.push(cost);
       idleMillis = isIdle(cost) ? idleMillis + idleSampleMillis : 0;
@@ -92,6 +95,7 @@ try {
   };
   const wait = async (name: string, millis: number) => {
     await new Promise((resolve) => setTimeout(resolve, millis));
+    clusters.check();
     record({ name, seconds: millis / 1_000, ...costNow() });
   };
   const phase = async (name: string, work: () => Promise<Phase["latency"] | undefined>) => {
@@ -100,6 +104,13 @@ try {
     const seconds = (Date.now() - began) / 1_000;
     const cost = await waitUntilIdle();
     record({ name, seconds, ...cost, ...(latency && { latency }) });
+  };
+
+  const restart = async () => {
+    await operator.stop();
+    operator.start();
+    await waitForInitialReconciles(count, checkOperator);
+    return undefined;
   };
 
   operator.start();
@@ -114,15 +125,13 @@ try {
   if (!task.isShort) await phase("settling", () => pause(minute, undefined));
   await phase("a backup of each", () => clusters.backUp(count).then(() => undefined));
   await wait("at rest", steadyStateMillis);
-  if (!task.isShort) {
+  if (task.isShort) {
+    await phase("restart", restart);
+    await wait("after the restart", minute / 2);
+  } else {
     await phase("edits", () => clusters.edit(Math.min(count, 50), "one by one"));
     await phase("100 edits at once", () => clusters.edit(Math.min(count, 100), "at once"));
-    await phase("restart", async () => {
-      await operator.stop();
-      operator.start();
-      await waitForInitialReconciles(count);
-      return undefined;
-    });
+    await phase("restart", restart);
     await phase("a node lost", async () => {
       await clusters.loseNode(Math.min(count, 100));
       return undefined;

@@ -4,6 +4,7 @@ import { createInformer } from "../../../src/kube/cache/informer.ts";
 import type { KubeClient } from "../../../src/kube/client/client.ts";
 import { NotFoundError } from "../../../src/kube/errors.ts";
 import { type KubeObject, resources } from "../../../src/kube/resource-types.ts";
+import { PermanentFailure } from "../../../test/cluster/run.ts";
 import { finishedBackup } from "./scale-backups.ts";
 import { FakeEngines } from "./scale-members.ts";
 import { readTlsFiles } from "./scale-tls.ts";
@@ -47,9 +48,9 @@ export class FakeNode {
     await pods.run(signal);
   }
 
-  /** @throws the first error that occurred for any pod */
+  /** @throws PermanentFailure with the first error that occurred for any pod */
   check(): void {
-    if (this.#failure) throw this.#failure;
+    if (this.#failure) throw new PermanentFailure("the fake node has failed", { cause: this.#failure });
   }
 
   /** Makes the members of the matching pods stop responding, and marks the pods as not ready. */

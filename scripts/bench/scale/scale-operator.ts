@@ -67,9 +67,10 @@ export function operatorProcess({
  * Waits until the operator has reconciled each cluster twice, which it needs to learn the jobs. This reads the metrics,
  * because an operator with nothing to write sends no requests.
  */
-export async function waitForInitialReconciles(clusters: number): Promise<void> {
+export async function waitForInitialReconciles(clusters: number, checkOperator: () => void): Promise<void> {
   const everyMillis = Math.max(5_000, 15 * clusters);
   const hasReconciledAll = async () => {
+    checkOperator();
     const metrics = await (await fetch("http://127.0.0.1:8080/metrics")).text();
     const reconciles = Number(/^controller_runtime_reconcile_time_seconds_count\S* (\d+)/m.exec(metrics)?.[1]);
     return reconciles >= 2 * clusters ? true : undefined;

@@ -12,7 +12,7 @@ export interface ScaleTask {
   /** Number of jobs running in each cluster. */
   readonly jobs: number;
   readonly tls: "Required" | "Disabled";
-  /** Whether to measure only the creation, the backups and the rest, without waiting in between. */
+  /** Whether to measure only the creation, the backups, the rest and a restart, without waiting in between. */
   readonly isShort: boolean;
   readonly memoryMiB: number;
   readonly restSeconds: number;
