@@ -58,6 +58,23 @@ export const unattendedWorkloads: readonly Workload[] = [
   },
 ];
 
+/** Total losses of clusters whose members admit clients. */
+export const clientGateWorkloads: readonly Workload[] = [
+  {
+    name: "policy: a loss with named clients on an open network",
+    plugin: "ignores",
+    without: { noDataOnOpenNetwork: "It is about clusters without TLS, and this spec requires TLS." },
+    spec: { ...policySpec(3_600), tls: { mode: "Required", clients: [{ name: "web" }] } },
+    acts: [...jobs, totalLoss],
+  },
+  {
+    name: "policy: a loss with plain clients behind a NetworkPolicy",
+    plugin: "drops",
+    spec: { ...policySpec(3_600), network: { clients: [{ podSelector: { matchLabels: { app: "web" } } }] } },
+    acts: [...jobs, totalLoss],
+  },
+];
+
 /** Total losses in which the policy must leave the decision to the user. */
 export const declinedWorkloads: readonly Workload[] = [
   { name: "policy: the backup is too old", spec: policySpec(1), acts: [...jobs, totalLoss, acceptRestore] },

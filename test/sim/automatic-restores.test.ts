@@ -1,12 +1,24 @@
 import { describe, expect, test } from "vitest";
-import { declinedWorkloads, orphanedMembersWorkload, unattendedWorkloads } from "./automatic-restore-workloads.ts";
+import type { KubeClient } from "../../src/kube/client/client.ts";
+import {
+  clientGateWorkloads,
+  declinedWorkloads,
+  orphanedMembersWorkload,
+  unattendedWorkloads,
+} from "./automatic-restore-workloads.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
-import { crashLane, faultFreeLane } from "./lanes.ts";
+import { crashLane, detectMutant, faultFreeLane } from "./lanes.ts";
 import { expectLaneToPass } from "./report.ts";
 import { runSchedule } from "./schedule.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
+
+/** The members get no cluster ID, so they admit clients until the operator reacts to a loss. */
+function omittingClusterId(client: KubeClient): KubeClient {
+  const strip = (body: object) => JSON.parse(JSON.stringify(body).replace("gate=cluster-", "omitted=cluster-"));
+  return { ...client, apply: (ref, body, ...rest) => client.apply(ref, strip(body), ...rest) };
+}
 
 describe("spec.backup.autoRestore in the simulation", { timeout: testTimeoutMillis }, () => {
   test("restores after a total loss without the user", async () => {
@@ -29,6 +41,23 @@ describe("spec.backup.autoRestore in the simulation", { timeout: testTimeoutMill
     const { violation, counters } = await runSchedule(orphanedMembersWorkload, options);
     expect(violation).toBeUndefined();
     expect(counters.of("person: goes back to the archive")).toBeGreaterThan(0);
+  });
+
+  test("keeps clients out of the empty cluster until the restore has ended", async () => {
+    const counters = new Counters();
+    await expectLaneToPass(counters, "the client gate", () => faultFreeLane(firstSeed, clientGateWorkloads));
+    expect(counters.of("automatic restore")).toBeGreaterThanOrEqual(clientGateWorkloads.length);
+  });
+
+  test("an operator that omits the cluster ID violates noClientBeforeRestore", async () => {
+    const caughtBy = "noClientBeforeRestore";
+    const mutant = {
+      name: "omits the cluster ID",
+      caughtBy,
+      client: omittingClusterId,
+      workloads: clientGateWorkloads,
+    };
+    expect(await detectMutant(mutant, 1)).toContain(caughtBy);
   });
 
   test("tolerates an operator crash at any write", async () => {

@@ -1,6 +1,7 @@
 import { totalLoss } from "../../../src/jetcluster/core/ledger/loss-record.ts";
+import { resources } from "../../../src/kube/resource-types.ts";
 import { isAlive } from "../model/member.ts";
-import { storedLedger } from "../stored-cluster.ts";
+import { clusterName, storedLedger } from "../stored-cluster.ts";
 import type { World } from "../world.ts";
 import { beginsAutomaticRestore } from "./archive-ground-truth.ts";
 import type { Invariant } from "./invariant.ts";
@@ -35,4 +36,24 @@ const automaticRestoreWithinPolicy: Invariant = {
   },
 };
 
-export const automaticRestoreInvariants: readonly Invariant[] = [oldMembersHaveEnded, automaticRestoreWithinPolicy];
+const noClientBeforeRestore: Invariant = {
+  name: "noClientBeforeRestore",
+  message: "with TLS and autoRestore, a newly formed cluster admits no client before the restore has ended",
+  holds({ api, cluster, engine, ledger, plugin, tls }) {
+    if (!cluster?.spec.backup?.autoRestore || !ledger?.archive) return undefined;
+    // The simulated Service stands for the NetworkPolicy too, because both close together.
+    const isPolicyOpen = api.get(resources.services, clusterName)?.spec?.selector === "open";
+    if (!isPolicyOpen && plugin?.behavior !== "ignores") return undefined;
+    const isRestoreDue = totalLoss(ledger) !== undefined || ledger.pendingRestore !== undefined;
+    const open = engine.joined.find(
+      (member) => (isRestoreDue || member.subcluster?.clusterId !== ledger.clusterId) && tls.admitsClients(member),
+    );
+    return open && `${open.pod} admits clients to ${open.subcluster?.clusterId}`;
+  },
+};
+
+export const automaticRestoreInvariants: readonly Invariant[] = [
+  oldMembersHaveEnded,
+  automaticRestoreWithinPolicy,
+  noClientBeforeRestore,
+];

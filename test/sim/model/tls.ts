@@ -26,6 +26,9 @@ interface Settings {
   readonly writtenAt: number;
   readonly generation: number;
   readonly admitsPlainClients: boolean;
+  readonly admitsNamedClients: boolean;
+  /** If set, clients are admitted only to the cluster with this ID. No cluster has the ID `Closed`. */
+  readonly gate: string | undefined;
 }
 
 /** The kubelet updates a pod's files after this time, or sooner once the pod has changed. */
@@ -63,7 +66,9 @@ export class TlsModel {
       const generation = Number(/^generation=(\d+)$/m.exec(file)?.[1]);
       if (generation === this.#history.at(-1)?.generation) return;
       const admitsPlainClients = /^plainClients=true$/m.test(file);
-      this.#history.push({ writtenAt: world.timeline.now, generation, admitsPlainClients });
+      const admitsNamedClients = /^clients=.*\/client\//m.test(file);
+      const gate = /^gate=(.+)$/m.exec(file)?.[1];
+      this.#history.push({ writtenAt: world.timeline.now, generation, admitsPlainClients, admitsNamedClients, gate });
     });
   }
 
@@ -76,6 +81,14 @@ export class TlsModel {
   get membersAdmittingPlainText(): Member[] {
     return this.#world.engine.members.filter(
       (member) => isAlive(member) && (!this.#hasTls(member) || this.#applied(member)?.admitsPlainClients),
+    );
+  }
+
+  /** Whether a member with TLS admits some client of the user, with or without a certificate. */
+  admitsClients(member: Member): boolean {
+    const { admitsPlainClients, admitsNamedClients, gate } = (this.#hasTls(member) && this.#applied(member)) || {};
+    return (
+      Boolean(admitsPlainClients || admitsNamedClients) && [undefined, member.subcluster?.clusterId].includes(gate)
     );
   }
 
