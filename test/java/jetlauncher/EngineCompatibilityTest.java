@@ -379,8 +379,14 @@ class EngineCompatibilityTest {
             return Class.forName(name.replace('/', '.'), false, loader);
         }
 
-        boolean lacks(String owner, String member) throws ClassNotFoundException {
+        boolean lacks(String owner, String member) throws ClassNotFoundException, IOException {
             if (!owner.startsWith("com/hazelcast/")) return false;
+            // Reflection would load the JCache types of its other methods, which the engine's JAR lacks.
+            if (owner.endsWith("/ConfigValidator")) {
+                ClassNode node = new ClassNode();
+                new ClassReader(loader.getResourceAsStream(owner + ".class")).accept(node, 0);
+                return node.methods.stream().noneMatch(method -> member.equals(method.name + method.desc));
+            }
             Class<?> type = load(owner);
             Set<String> members =
                     allMethods(type).stream().map(EngineCompatibilityTest::key).collect(Collectors.toSet());
