@@ -265,7 +265,7 @@ test.each<[number, number[], string[]]>([
   };
   const source = createMemberSource(rest, () => 0, rest);
   const cluster = {};
-  await source.observe(cluster, observe({ size }).pods, queryOptions, signal);
+  await source.observe(cluster, observe({ size }).pods, { ...queryOptions, forceFullQuery: false }, signal);
   expect(asked.splice(0)).toHaveLength(size);
   for (const members of expected) {
     expect(await source.isUnchanged(cluster, signal)).toBe(true);
