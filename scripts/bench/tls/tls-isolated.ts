@@ -62,15 +62,15 @@ async function connectMembersWith(transport: Transport): Promise<void> {
     );
     return all.every(matches) || undefined;
   };
-  const patience = { timeoutMillis: 60_000, everyMillis: 200 };
+  const polling = { timeoutMillis: 60_000, everyMillis: 200 };
   await until(
     "the new mode",
     reportOfAll(({ tlsGeneration }) => tlsGeneration === generation),
-    patience,
+    polling,
   );
   if (transport === "plain") await cluster.command("disconnect");
   const isConnected = reportOfAll(({ tlsPlainMembers = 0 }) => tlsPlainMembers > 0 === (transport === "plain"));
-  await until(`connections of the kind ${transport}`, isConnected, patience);
+  await until(`connections of the kind ${transport}`, isConnected, polling);
   current = transport;
 }
 

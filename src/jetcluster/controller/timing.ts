@@ -204,7 +204,7 @@ export const tlsTiming = {
 
 export const settingsTiming = {
   /** How long a connected member may stay silent or without the new file. The kubelet needs up to 90 seconds by itself. */
-  patienceMillis: 180_000,
+  timeoutMillis: 180_000,
   /** How often a refused edit is checked again. */
   recheckMillis: 60_000,
 } as const;

@@ -156,7 +156,7 @@ async function askForProgress(
   return report.value.hash === hash ? report.value.outcome : { kind: "Behind" };
 }
 
-const isOverdue = ({ since, askedAt }: Kept) => askedAt - since >= settingsTiming.patienceMillis;
+const isOverdue = ({ since, askedAt }: Kept) => askedAt - since >= settingsTiming.timeoutMillis;
 
 function toVerdict(kept: Kept): NonNullable<MemberSettings["verdicts"]>[number] {
   const { pod, outcome } = kept;

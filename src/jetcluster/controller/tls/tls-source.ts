@@ -146,7 +146,7 @@ async function prepare(deps: TlsDependencies, state: TlsState, cached: Members):
   deps.credentials.expectMembers(state, addressesWithTls(state, cached));
 }
 
-/** The member of a pod that was deleted with force may still run. It is told to leave, and looked for before a restore. */
+/** The member of a pod that was deleted with force may still run. The operator asks it to leave, and looks for it before a restore. */
 function addressesWithTls({ lastPods }: TlsState, cached: Members): string[] {
   const pods = [...(lastPods?.pods ?? []), ...cached.pods].filter(({ hasTls }) => hasTls);
   const recorded = cached.statefulSet?.hasTls ? (observedLedger(cached)?.memberPods ?? []) : [];

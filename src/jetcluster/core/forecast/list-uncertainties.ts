@@ -40,7 +40,8 @@ export function listUncertainties(present: Observation, steps: readonly Forecast
 }
 
 const memberVerdicts =
-  "whether the members accept the settings: they refuse a mistake, and restart if a structure in use would change in more than a map's expiry, eviction or indexes";
+  "whether the members accept the settings: they refuse a mistake, " +
+  "and restart if a structure in use would change in more than a map's expiry, eviction or indexes";
 
 function describeUnreadSource({ restoreFrom, backup }: Observation["cluster"]["spec"]): string[] {
   if (restoreFrom) return ["whether the source in spec.restoreFrom can be read, and which maps and jobs it has"];

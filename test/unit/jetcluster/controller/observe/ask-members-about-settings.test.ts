@@ -35,7 +35,7 @@ async function behindAfterSilence(answered: readonly Observation[]) {
   for (const observation of answered) await ask(observation);
   report.mockResolvedValue(unknown("NoAnswer", "timed out"));
   expect(await ask(committed)).toEqual({ behind: [{ pod: "orders-0" }] });
-  now += settingsTiming.patienceMillis;
+  now += settingsTiming.timeoutMillis;
   return (await ask(committed))?.behind;
 }
 
