@@ -6728,6 +6728,14 @@ spec:
                       type: string
                       description: How old the state is, what is repeated, and what has been written.
                       maxLength: 4096
+                unfinishedMaps:
+                  type: array
+                  description: The maps whose load for `spec.startFrom.copy` is due, or has not ended.
+                  maxItems: 16
+                  x-kubernetes-list-type: atomic
+                  items:
+                    type: string
+                    maxLength: 1024
                 snapshotCopies:
                   type: array
                   description: Exported snapshots of this job that `spec.startFrom` can name, unless a restore has discarded them.

@@ -2,9 +2,9 @@ import { describe, expect, test } from "vitest";
 import { importedSnapshotName } from "../../src/jetjob/core/model/imported-state.ts";
 import { Counters } from "./counters.ts";
 import { noFaults } from "./faults.ts";
-import { clearMap, kills, promote, withdrawPromotion } from "./jetjob/histories/promotions.ts";
+import { clearMap, fillMap, kills, promote, withdrawPromotion } from "./jetjob/histories/promotions.ts";
 import { type History, type Mutation, runHistory } from "./jetjob/histories/run-history.ts";
-import type { Step } from "./jetjob/histories/steps.ts";
+import { deleteObject, type Step } from "./jetjob/histories/steps.ts";
 import { backupOf, readLookup } from "./jetjob/imports.ts";
 import type { JobWorld } from "./jetjob/job-world.ts";
 import { instead, seeing } from "./jetjob/mutants.ts";
@@ -52,6 +52,21 @@ describe("a start from a copy in the simulation", { timeout: testTimeoutMillis }
     });
   });
 
+  test("rolls back if a client writes to the map between the check and the load", async () => {
+    for (const history of interrupted(fillMap).filter(({ first }) => !first)) {
+      const { base, histories } = await runHistory(history);
+      expect(base.violation).toBeUndefined();
+      if (histories.get("a")?.jetJob.status?.lastError?.message.includes("has other entries")) return;
+    }
+    expect.fail("no history has rolled back");
+  });
+
+  const recreated = (): History[] =>
+    Array.from({ length: 60 }, (_, index) => ({
+      seed: firstSeed + index,
+      first: onlyCluster,
+      steps: [{ ...promote("1"), seconds: 9 + (index % 8) }, deleteObject("JetJob"), withdrawPromotion],
+    }));
   const withdrawn = (): History[] =>
     Array.from({ length: 60 }, (_, index) => ({
       seed: firstSeed + index,
@@ -112,6 +127,14 @@ describe("a start from a copy in the simulation", { timeout: testTimeoutMillis }
         ),
       },
       withdrawn(),
+    ],
+    [
+      "a JetJob starts unasked on the load of a deleted one",
+      {
+        only: "copyAppliedWhole",
+        planJob: seeing(({ cluster }) => cluster && { cluster: { ...cluster, unfinishedLoads: [] } }),
+      },
+      recreated(),
     ],
   ])("finds that %s", async (_, mutation, histories) => {
     for (const history of histories) {

@@ -292,6 +292,8 @@ const importCopy = z.strictObject({
   /** The exported snapshot that gets the job's state. */
   snapshot: text,
   maps: list(z.strictObject({ name: text, allowSideEffects: flag })).default([]),
+  /** The times in which maps of the source were half restored. A volume has no marks that say so. */
+  halfRestored: list(z.strictObject({ map: text, since: text, until: text.optional() })).default([]),
   /** `State` only checks the maps. */
   writes: z.enum(["State", "Maps"], "must be State or Maps"),
   reportKey: text,

@@ -221,6 +221,11 @@ export const status = z
       })
       .describe("What became of the last `spec.startFrom.copy`.")
       .exactOptional(),
+    unfinishedMaps: z
+      .array(name())
+      .max(maxImportedMaps)
+      .meta({ ...atomic, description: "The maps whose load for `spec.startFrom.copy` is due, or has not ended." })
+      .exactOptional(),
     snapshotCopies: z
       .array(name())
       .max(statusLimit.jobs)

@@ -23,16 +23,28 @@ export async function chooseCopy(task: Task<"import">, signal: AbortSignal): Pro
   const { place } = task;
   if (typeof place === "string") {
     const label = "the source's volume";
-    return identify(label, select(label, newestFirst(await listVolume(place)), task), task);
+    const chosen = select(label, newestFirst(await listVolume(place)), task);
+    const incomplete = task.halfRestored
+      .filter(
+        ({ since, until }) => Date.parse(since) <= chosen.savedAt && (!until || chosen.beganAt <= Date.parse(until)),
+      )
+      .map(({ map }) => map);
+    requireWholeMaps(label, chosen, incomplete, task);
+    return identify(label, chosen, task);
   }
   using bucket = await openBucket(place.location, place);
   const storage = { bucket, prefix: place.location.prefix };
   const label = bucket.objectUrl(storage.prefix);
   const chosen = select(label, await listBucketCopies(storage, signal), task);
-  const incomplete = await readIncompleteMaps(storage, chosen, signal);
-  const half = task.maps.find(({ name }) => incomplete.some(({ target }) => target === name));
-  if (!half) return identify(label, chosen, task);
-  const problem = `${describeCopy(chosen)} was made while the map "${half.name}" was half restored`;
+  const incomplete = (await readIncompleteMaps(storage, chosen, signal)).map(({ target }) => target);
+  requireWholeMaps(label, chosen, incomplete, task);
+  return identify(label, chosen, task);
+}
+
+function requireWholeMaps(label: string, copy: NamedCopy, incomplete: readonly string[], task: Task<"import">): void {
+  const half = task.maps.find(({ name }) => incomplete.includes(name));
+  if (!half) return;
+  const problem = `${describeCopy(copy)} was made while the map "${half.name}" was half restored`;
   throw new ArchiveError(label, `${problem}; choose another copy with ${copyField}.name`);
 }
 

@@ -1,9 +1,9 @@
 /** Implements the task `import`. See docs/decisions/0171-start-from-a-copy.md. */
 
+import { unchangedExitCode } from "../../api/archive/restored-part.ts";
 import type { Task } from "../../api/archive/task.ts";
 import { ClusterNotWholeError } from "../../engine/maps/client.ts";
 import { NoAnswerError } from "../../engine/protocol/errors.ts";
-import { isDetachedSnapshot } from "../../hazelcast/detached-snapshots.ts";
 import { deleteExportedSnapshot, readRegisteredSummary } from "../cluster/exported-snapshots.ts";
 import { writeReport } from "../cluster/write-report.ts";
 import { isOutage } from "../jar/fetch-jar.ts";
@@ -18,11 +18,15 @@ import { chooseCopy, copyField } from "./choose-copy.ts";
 import { describeImportedCopy } from "./describe-imported-copy.ts";
 import { importedMap } from "./imported-map.ts";
 
-/** @returns the exit code */
+/** @returns the exit code: 0 on success, 3 for a failure before the first write, and 1 for a later one */
 export async function runImportTask(task: Task<"import">, options: ProgramOptions): Promise<number> {
   const { signal } = options;
+  let failureCode = unchangedExitCode;
+  const beforeFirstWrite = () => {
+    failureCode = 1;
+  };
   try {
-    await importCopy(task, restoreContext(task, options));
+    await importCopy(task, { ...restoreContext(task, options), beforeFirstWrite });
     await reportSuccess({ outcome: "Done" }, options);
     return 0;
   } catch (error) {
@@ -30,7 +34,7 @@ export async function runImportTask(task: Task<"import">, options: ProgramOption
       signal.aborted || isOutage(error) || error instanceof NoAnswerError || error instanceof ClusterNotWholeError;
     const failure = toFailure(signal.aborted ? signal.reason : error);
     await reportFailure({ ...failure, ...(isTransient && { isTransient: true }) }, options);
-    return 1;
+    return failureCode;
   }
 }
 
@@ -56,11 +60,6 @@ async function importCopy(task: Task<"import">, context: RestoreContext): Promis
 /** The snapshot's name is reserved for this request, so another state under it is from an attempt that was never recorded. */
 async function importedState(copy: LocalCopy, { job, snapshot }: Task<"import">): Promise<RestorablePart> {
   const part = await jobPart(copy, { name: job, target: snapshot });
-  if (part.collections.some(({ name }) => isDetachedSnapshot(name)) && !isDetachedSnapshot(snapshot))
-    throw new Error(
-      `the job "${job}" had no snapshot of its own yet, so its state names the transactions of a third job; ` +
-        `choose a later copy, or set ${copyField}.original to Running`,
-    );
   return {
     ...part,
     async write(maps, options) {

@@ -21,6 +21,7 @@ export async function jobPart(
   { name, target }: Pick<Task<"restore-one">, "name" | "target">,
 ): Promise<RestorablePart & { readonly summary: Buffer }> {
   const { state } = findByName(copy.manifest, "job", await listJobs(copy), name);
+  // A job that is still on its initial snapshot has none either, so the transactions of a third job are never restored.
   if (!state)
     throw new Error(
       `the job "${name}" has no complete snapshot in this backup; a job takes snapshots only with a processing guarantee`,

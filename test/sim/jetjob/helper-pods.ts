@@ -1,6 +1,7 @@
 /** Models the pods that prepare a revision and copy a snapshot. They get their task from the real pod spec. */
 
 import type { V1PodSpec } from "@kubernetes/client-node";
+import { unchangedExitCode } from "../../../src/api/archive/restored-part.ts";
 import { formatResult } from "../../../src/api/archive/result.ts";
 import { runCommandName, type Task } from "../../../src/api/archive/task.ts";
 import {
@@ -96,9 +97,14 @@ class HelperPod {
     const { joined } = this.#world.engine;
     this.#member = joined.length > 0 ? random.pick(joined) : undefined;
     const task = this.#args[0] === runCommandName ? taskOf({ args: this.#args }) : undefined;
+    let failureCode = task?.kind === "import" ? unchangedExitCode : 1;
+    const beforeFirstWrite = () => {
+      failureCode = 1;
+    };
     try {
       if (task?.kind === "copy-snapshot") await this.#copy(task);
-      else if (task?.kind === "import") await runImport(task, this.#world, () => this.#step(200, 2_000));
+      else if (task?.kind === "import")
+        await runImport(task, this.#world, () => this.#step(200, 2_000), beforeFirstWrite);
       else if (this.#option("force-job")) await this.#force();
       else await this.#prepare(program, jarSha256);
       await timeline.sleep(random.between(50, 2_000));
@@ -106,7 +112,7 @@ class HelperPod {
     } catch (error) {
       if (!(error instanceof ProgramAborted)) throw error;
       const message = task ? formatResult(error.failure) : error.message;
-      this.#exit("Failed", { exitCode: exitCodes[error.message] ?? 1, message });
+      this.#exit("Failed", { exitCode: exitCodes[error.message] ?? failureCode, message });
     }
   }
 

@@ -21,6 +21,11 @@ export function readLookup({ maps, jobs }: Subcluster) {
   return size > 0 ? { backup: Number(value), isWhole: size === lookupEntries } : undefined;
 }
 
+/** A client fills the map with entries that no backup has, unless a load has come first. */
+export function fillLookup({ engine: { largest } }: World): void {
+  if (largest && !readLookup(largest)) largest.maps.write(lookupMap, { size: lookupEntries, value: 0 }, false);
+}
+
 export function clearLookup({ engine }: World): void {
   engine.largest?.maps.write(lookupMap, { size: 0, value: null }, false);
 }
@@ -29,7 +34,12 @@ export function clearLookup({ engine }: World): void {
  * Follows the order of src/archive/import/import-task.ts.
  * @param step lets time pass, and fails if the pod or its member has ended
  */
-export async function runImport(task: Task<"import">, world: World, step: () => Promise<Subcluster>): Promise<void> {
+export async function runImport(
+  task: Task<"import">,
+  world: World,
+  step: () => Promise<Subcluster>,
+  beforeFirstWrite: () => void,
+): Promise<void> {
   const backup = task.name
     ? Number.parseInt(task.name, 10)
     : 1 + (Math.floor(world.timeline.now / backupMillis) % 100_000);
@@ -38,6 +48,7 @@ export async function runImport(task: Task<"import">, world: World, step: () => 
   const members = membersOf(first);
   const present = task.maps.length > 0 ? readLookup(first) : undefined;
   if (present && present.backup !== backup) throw new ProgramAborted(`the map "${lookupMap}" has other entries`);
+  beforeFirstWrite();
   if (task.writes === "State") {
     const state = { position: backup * recordsPerBackup, vertices: ["source", "count"] };
     (await step()).maps.write(exportedSnapshotMapName(task.snapshot), { size: 2, value: { state, size: 2 } }, false);

@@ -234,10 +234,8 @@ const copyAppliedWhole: JobInvariant = {
   sent({ base }, { jetJob }, { kind }) {
     const side = base.engine.largest;
     const isHalfLoaded = kind === "Submit" && side && readLookup(side)?.isWhole === false;
-    const isAccepted = Object.values(jetJob.metadata.annotations ?? {})
-      .join()
-      .includes("keep-state");
-    if (!isHalfLoaded || isAccepted) return undefined;
+    const annotations = [jetJob, base.cluster].flatMap((object) => Object.values(object?.metadata.annotations ?? {}));
+    if (!isHalfLoaded || /keep-state|acknowledge-loss/.test(annotations.join())) return undefined;
     return base.engine.losses.length > 0
       ? base.excuse("recordsLost")
       : "a job is submitted while its map is half loaded";

@@ -1,7 +1,7 @@
 import * as z from "zod";
 
 const restoreFields = {
-  /** The UIDs of its Job, and of the JetCluster that owned the Job. */
+  /** The UIDs of its Job, and of the JetCluster that owned the Job. A JetJob's load has `loaderKey` as its job. */
   job: z.string(),
   owner: z.string(),
   target: z.string(),
@@ -27,6 +27,19 @@ export type MapRestore = z.output<typeof mapRestoreSchema>;
 
 export const isUnderWay = ({ state }: MapRestore) => state === "Created" || state === "Writing";
 export const isMapIncomplete = ({ state }: MapRestore) => state === "Failed" || state === "Interrupted";
+
+export interface Loader {
+  readonly name: string;
+  readonly uid: string;
+}
+
+export const loaderKey = ({ name, uid }: Loader) => `jetjob/${name}/${uid}`;
+
+/** Returns the JetJob that loads the map for `spec.startFrom.copy`, if the record is of such a load and still open. */
+export function loaderOf({ job, state }: MapRestore): Loader | undefined {
+  const [, name, uid] = /^jetjob\/(.+)\/(.+)$/.exec(job) ?? [];
+  return name === undefined || uid === undefined || state === "Resolved" ? undefined : { name, uid };
+}
 
 /** Whether a copy with the state of this time may have only a part of the map. */
 export function affectsCopy(record: MapRestore, copiedAt: string): boolean {

@@ -1,9 +1,10 @@
 /** Writes the ledger and the helpers of a JetJob. */
 
 import type { V1ConfigMap } from "@kubernetes/client-node";
-import { fieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import { childNames, fieldManager } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { jobChildNames, jobLabel } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { helperPodContext } from "../../../jetcluster/core/desired/desired-state-inputs.ts";
+import { halfRestoredMaps, ownStatefulSet } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
 import type { JsonPatchOperation } from "../../../kube/client/client.ts";
 import { AlreadyExistsError, ConflictError, NotFoundError } from "../../../kube/errors.ts";
 import { type KubeObject, resources } from "../../../kube/resource-types.ts";
@@ -100,9 +101,16 @@ function buildHelper({ deps }: EffectContext, helper: HelperContext, task: Helpe
     case "load": {
       const { cluster: name } = task.imported.source;
       const { namespace } = helper.job.metadata;
-      return importJob(helper, task, name === undefined ? undefined : deps.caches.jetClusters.get(namespace, name));
+      return importJob(helper, task, name === undefined ? undefined : readVolumeOwner(deps, namespace, name));
     }
   }
+}
+
+function readVolumeOwner({ caches }: JobControllerDependencies, namespace: string, name: string) {
+  const cluster = caches.jetClusters.get(namespace, name);
+  if (!cluster) return undefined;
+  const statefulSet = ownStatefulSet(cluster, caches.statefulSets.get(namespace, childNames(name).statefulSet));
+  return { cluster, halfRestored: halfRestoredMaps(statefulSet) };
 }
 
 /** The classes are written before each preparation, so that they are always those of the running operator. */

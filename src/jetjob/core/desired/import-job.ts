@@ -1,4 +1,5 @@
 import type { V1Job } from "@kubernetes/client-node";
+import type { TaskInput } from "../../../api/archive/task.ts";
 import type { JetCluster } from "../../../api/jetcluster/jet-cluster.ts";
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { helperContainerName, jobNameOf } from "../../../api/jetjob/labels-annotations-and-names.ts";
@@ -7,21 +8,27 @@ import { helperPodSettings } from "../../../jetcluster/core/desired/helper-pod-s
 import { type HelperContext, type ImportTask, stagingKey } from "./helper-inputs.ts";
 import { helperJob } from "./helper-pod.ts";
 
+/** The JetCluster whose volume has the copy. */
+interface VolumeOwner extends Pick<TaskInput<"import">, "halfRestored"> {
+  readonly cluster: JetCluster;
+}
+
 /**
  * Builds the Job that reads the copy of `spec.startFrom.copy`.
- * @param sourceCluster the JetCluster whose volume has the copy, if it is not in a bucket
+ * @param owner undefined if the copy is in a bucket
  */
-export function importJob(context: HelperContext, task: ImportTask, sourceCluster: JetCluster | undefined): V1Job {
+export function importJob(context: HelperContext, task: ImportTask, owner: VolumeOwner | undefined): V1Job {
   const { job, cluster, clusterName } = context;
   const { source, snapshot, copy } = task.imported;
   const { membersHost, archiveContainer } = helperPodSettings(cluster);
-  const { place, encryption, env, volumeMounts, ...pod } = copyAccess(cluster.cluster, source, sourceCluster);
+  const { place, encryption, env, volumeMounts, ...pod } = copyAccess(cluster.cluster, source, owner?.cluster);
   const container = archiveContainer(helperContainerName, {
     kind: "import",
     ...{ place, encryption, digest: copy?.digest },
     name: copy?.id ?? (source.name === "latest" ? undefined : source.name),
     ...{ clusterName, clusterId: task.clusterId, membersOf: { name: membersHost, port: port.member } },
     ...{ job: source.job ?? jobNameOf(job), snapshot, maps: source.maps },
+    halfRestored: owner?.halfRestored,
     writes: task.task === "import" ? "State" : "Maps",
     reportKey: stagingKey(job, task.attempt),
   });

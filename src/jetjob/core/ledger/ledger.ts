@@ -124,6 +124,9 @@ const rolloutFailureSchema = z.object({
   transientUntil: z.string().optional(),
 });
 
+/** `Begun` is recorded before a helper can write to a map. `Left` means that a job may run although that load never ended. */
+const loadedMapsSchema = z.enum(["Begun", "Loaded", "Left"]);
+
 /** What a rollout has in each of its steps. */
 const rolloutFields = z.object({
   kind: z.enum(["Deploy", "Upgrade", "Rollback", "Resubmit"]),
@@ -143,6 +146,8 @@ const rolloutFields = z.object({
       attempt: z.int(),
       /** Set once it has finished, to the members that took the entries. */
       members: z.array(z.string()).optional(),
+      /** When a load was begun, and what `imported.maps` returns to if its pod writes nothing. */
+      undo: z.object({ at: z.string(), maps: loadedMapsSchema.optional() }).optional(),
     })
     .optional(),
   /** The request for the cluster's lock. */
@@ -228,14 +233,15 @@ const importedSchema = z.object({
   snapshot: z.string(),
   /** The copy that the first successful helper has chosen. All later ones read the same. */
   copy: importedCopySchema.optional(),
-  /** `Begun` is recorded before a helper can write to a map. `Left` means that a job may run although that load never ended. */
-  maps: z.enum(["Begun", "Loaded", "Left"]).optional(),
+  maps: loadedMapsSchema.optional(),
   failure: z
     .object({
       message: z.string(),
       at: z.string(),
       count: z.int().min(1),
       isTransient: z.boolean(),
+      /** Set once a load is among the counted failures. */
+      includesLoad: z.literal(true).optional(),
       /** An edit of the spec ends the back-off. */
       generation: z.int().optional(),
     })

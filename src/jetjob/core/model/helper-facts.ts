@@ -1,6 +1,7 @@
 /** Interprets the Kubernetes Jobs and pods of a JetJob's helpers. */
 
 import type { V1Job, V1Pod } from "@kubernetes/client-node";
+import { unchangedExitCode } from "../../../api/archive/restored-part.ts";
 import { archiveProgramPath } from "../../../api/archive/task.ts";
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import {
@@ -60,16 +61,18 @@ export function helperFacts(jetJob: JetJob, objects: HelperObjects, now: Millis)
   const main = containerOutcome(objects.pod, helperContainerName);
   const succeeded = main.state === "Succeeded" || (objects.job.status?.succeeded ?? 0) > 0;
   const failure = succeeded ? undefined : findFailure(objects, now - createdAt);
+  const task = helperTasks.find((each) => each === metadata.labels?.[jobLabel.task]) ?? "prepare";
   return {
     name,
     uid,
-    task: helperTasks.find((task) => task === metadata.labels?.[jobLabel.task]) ?? "prepare",
+    task,
     attempt: isOwn ? Number(name.slice(name.lastIndexOf("-") + 1)) : undefined,
     deleting: metadata.deletionTimestamp !== undefined,
     createdAt,
     succeeded,
     failure: failure && withoutSecrets(withoutColorCodes(failure.message)).trim().slice(0, maxMessageLength),
     ...(failure?.isTransient && { isTransient: true }),
+    ...(task === "load" && main.exitCode === unchangedExitCode && { wroteNothing: true }),
     pinnedImage: pinnedImage(objects),
     launcherResult: launcherResult(main),
     ...(lingers(objects.pod, main, now) && { lingers: true }),

@@ -5,6 +5,7 @@ import { importedSnapshotPrefix } from "../../../api/jetjob/labels-annotations-a
 import { detachedSnapshotName } from "../../../hazelcast/detached-snapshots.ts";
 import { contentHash } from "../../../lib/hash.ts";
 import type { Imported, JobLedger } from "../ledger/ledger.ts";
+import type { JobContext } from "./job-context.ts";
 
 /** Each value of the field has its own snapshot, so a correction begins a new rollout. */
 export function importedSnapshotName({ metadata, spec: { startFrom } }: JetJob): string | undefined {
@@ -21,4 +22,11 @@ export function isImportedSnapshot({ metadata }: JetJob, name: string): boolean 
 export function importOfRollout({ rollout, imported }: Pick<JobLedger, "rollout" | "imported">): Imported | undefined {
   if (!imported || rollout?.startFrom !== imported.startFrom) return undefined;
   return rollout.start.kind === "Snapshot" && rollout.start.name === imported.snapshot ? imported : undefined;
+}
+
+/** Returns the maps that a load under this JetJob's name has left incomplete, and that its ledger cannot know of. */
+export function inheritedLoads({ jetJob: { metadata }, ledger, cluster }: JobContext): string[] {
+  return (cluster.unfinishedLoads ?? [])
+    .filter(({ name, uid }) => name === metadata.name && (uid !== metadata.uid || !ledger.imported))
+    .map(({ map }) => map);
 }

@@ -200,6 +200,8 @@ export interface HelperFacts {
   readonly failure: string | undefined;
   /** Set if the failure says nothing about the revision, as with a quota, an eviction or a registry outage. */
   readonly isTransient?: true;
+  /** Set if a load has ended before its first write. */
+  readonly wroteNothing?: true;
   /** The jar's image with the digest that the node pulled. */
   readonly pinnedImage: string | undefined;
   readonly launcherResult?: LauncherResult | undefined;

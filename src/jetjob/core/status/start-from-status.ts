@@ -5,8 +5,9 @@ import type { JetJob, JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { ImportedCopy } from "../../../hazelcast/imported-copy.ts";
 import { formatDuration } from "../../../lib/format-numbers.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
-import type { Imported, JobLedger } from "../ledger/ledger.ts";
+import type { Imported, JobLedger, Rollout } from "../ledger/ledger.ts";
 import { importedSnapshotName, importOfRollout } from "../model/imported-state.ts";
+import type { JobObservation } from "../model/observation.ts";
 
 type Result = "Pending" | "Applied" | "Withdrawn";
 
@@ -26,6 +27,31 @@ export function startFromStatus(jetJob: JetJob, ledger: JobLedger): Pick<JetJobS
   const maps = copy.maps.map(({ name, entries }) => ({ name: truncateText(name, statusLimit.name), entries }));
   const times = { copiedAt: apiTime(copy.copiedAt), snapshotAt: apiTime(copy.snapshotAt) };
   return { startFrom: { token, result, copy: copy.id, ...times, ...(maps.length > 0 && { maps }), message } };
+}
+
+/**
+ * The cluster records these maps when it grants the lock, and takes them as complete once they are no longer listed.
+ * @param lock the request that the same status has
+ */
+export function unfinishedMapsStatus(
+  observation: JobObservation,
+  ledger: JobLedger,
+  lock: Rollout["lock"],
+): Pick<JetJobStatus, "unfinishedMaps"> {
+  const { imported, rollout } = ledger;
+  const isLoaded = rollout?.import?.task === "load" && rollout.import.members !== undefined;
+  const isDue = lock && importOfRollout(ledger) && rollout?.step !== "Verifying" && !isLoaded;
+  const listed = isDue || imported?.maps === "Begun" ? (imported?.source.maps ?? []) : [];
+  const unfinishedMaps = imported ? listed.map(({ name }) => name) : stillUnfinished(observation);
+  return unfinishedMaps.length > 0 ? { unfinishedMaps } : {};
+}
+
+/** The deletion of the ledger must not look like the end of the load. */
+function stillUnfinished({ jetJob: { metadata, status }, cluster }: JobObservation): string[] {
+  const loads = cluster?.unfinishedLoads;
+  return (status?.unfinishedMaps ?? []).filter(
+    (name) => !loads || loads.some(({ uid, map }) => uid === metadata.uid && map === name),
+  );
 }
 
 function resultOf(jetJob: JetJob, ledger: JobLedger, { startFrom, snapshot, maps }: Imported): Result | undefined {

@@ -23,7 +23,7 @@ import { stallWarnings } from "./kafka-stalls.ts";
 import { jobPhase } from "./phase.ts";
 import { lastingWarnings, lossWarnings } from "./program-warnings.ts";
 import { skippedRecords, skipWarnings } from "./skipped-records.ts";
-import { startFromStatus } from "./start-from-status.ts";
+import { startFromStatus, unfinishedMapsStatus } from "./start-from-status.ts";
 
 /** Builds the status from the observation and the planned step. It does not change while nothing happens. */
 export function buildJobStatus(observation: JobObservation, step: JobStep): JetJobStatus {
@@ -57,6 +57,7 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     ...(kafkaRetention && { kafkaRetention }),
     ...(skipped.length > 0 && { skipped }),
     ...startFromStatus(jetJob, ledger),
+    ...unfinishedMapsStatus(observation, ledger, lock),
     ...describeSeek(observation, ledger),
     ...describeSnapshotRequest(ledger),
     ...(lastSnapshot && { lastSnapshot }),

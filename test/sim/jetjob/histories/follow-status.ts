@@ -1,4 +1,4 @@
-/** Runs the commands that the status prints. The user decides nothing else, except to correct a broken program, to clear a map or to give up a volume. */
+/** Runs the commands that the status prints. The user decides nothing else, except to correct a broken program, to clear a map or to give up a copy or a volume. */
 
 import { clearLookup } from "../imports.ts";
 import { behaviorOf, canBePrepared, mainClassOf, mayFailToStart, programSpec, requestedProgram } from "../programs.ts";
@@ -29,6 +29,18 @@ export function followStatus(user: User): boolean {
     user.patchObject("JetJob", {
       upgrade: { progressDeadlineSeconds: jetJob.spec.upgrade.progressDeadlineSeconds + 1 },
     });
+    return true;
+  }
+  const [, acknowledgment] = /=(\S+acknowledge-loss\S*)$/.exec(blocker.command ?? "") ?? [];
+  if (blocker.check === "CopyUnavailable" && acknowledgment !== undefined) {
+    user.world.base.note("person accepts the map on the cluster");
+    user.annotate("JetCluster", "jet-operator.io/accept", acknowledgment);
+    return true;
+  }
+  if (blocker.check === "RolledBack" && blocker.observed.includes("spec.startFrom.copy could not be applied")) {
+    user.world.base.note("person gives the copy up");
+    user.editManifest("JetJob", { startFrom: null });
+    user.apply();
     return true;
   }
   const program = requestedProgram(jetJob.spec);

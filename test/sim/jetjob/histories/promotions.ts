@@ -3,8 +3,8 @@
 import { lookupMap } from "../../model/maps.ts";
 import type { Random } from "../../model/random.ts";
 import { recordImminentMemberLoss } from "../../storm.ts";
-import { clearLookup } from "../imports.ts";
-import type { Step } from "./steps.ts";
+import { clearLookup, fillLookup } from "../imports.ts";
+import { deleteObject, type Step } from "./steps.ts";
 
 const fromCopy = (token: string, secret: string) => {
   const s3 = { bucket: "backups", prefix: "staging/orders", credentialsSecretRef: { name: secret } };
@@ -31,6 +31,8 @@ export const withdrawPromotion: Step = {
 
 export const clearMap: Step = { message: "clears the map", seconds: 0, act: ({ world }) => clearLookup(world.base) };
 
+export const fillMap: Step = { message: "writes to the map", act: ({ world }) => fillLookup(world.base) };
+
 export const kills = {
   operator: {
     message: "kills the operator",
@@ -50,9 +52,12 @@ export const kills = {
   },
 } satisfies Record<string, Step>;
 
-/** A promotion takes about twenty seconds, at any of which something may be killed, or the user may think again. */
+/** A promotion takes about twenty seconds, at any of which something may be killed, a client may write, or the user may think again. */
 export function randomPromotion(random: Random): Step[] {
-  const interruption = random.pick<Step>([kills.operator, kills.member, kills.member, withdrawPromotion]);
+  const interruption = random.pick<Step[]>([
+    ...[kills.operator, kills.member, kills.member, withdrawPromotion, fillMap].map((step) => [step]),
+    [deleteObject("JetJob"), withdrawPromotion],
+  ]);
   const afterwards = random.pick([[], [promote("1", "renamed")], [promote("2")]]);
-  return [{ ...promote("1"), seconds: random.between(0, 25) }, interruption, ...afterwards];
+  return [{ ...promote("1"), seconds: random.between(0, 25) }, ...interruption, ...afterwards];
 }

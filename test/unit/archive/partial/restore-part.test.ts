@@ -2,13 +2,15 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Task, type TaskInput, taskArguments } from "../../../../src/api/archive/task.ts";
+import { FileDigests } from "../../../../src/archive/format/file-digests.ts";
 import { manifestDigest } from "../../../../src/archive/format/manifest.ts";
 import { openLocalCopy } from "../../../../src/archive/partial/local-copy.ts";
+import { jobPart } from "../../../../src/archive/partial/restore-one-job.ts";
 import { restorePart } from "../../../../src/archive/partial/restore-part.ts";
 import type { VerifiedGeneration } from "../../../../src/archive/volume/verified-generations.ts";
 import type { HeapClient } from "../../../../src/engine/metrics/heap-client.ts";
 import { taskOf } from "../../../archive-tasks.ts";
-import { FakeCluster, snapshotSummary } from "../fake-cluster.ts";
+import { executionRecord, FakeCluster, snapshotSummary } from "../fake-cluster.ts";
 import { FakeS3 } from "../object-storage/fake-s3.ts";
 import { connectStorage, signal } from "../object-storage/storage-fixture.ts";
 import {
@@ -111,4 +113,17 @@ test("never overwrites a snapshot with another state", async () => {
   const before = cluster.text();
   await expect(restore(cluster, job(suspendedJobId))).rejects.toThrow("another state");
   expect(cluster.text()).toEqual(before);
+});
+
+test("finds no state for a job that is still on its detached initial snapshot", async () => {
+  using other = temporaryVolume();
+  const cluster = stoppedCluster();
+  const initial = "__jet.exportedSnapshot.fraud.copy.1.detached";
+  cluster.put("__jet.executionRecords", [executionRecord(runningJobId, -1, 0, 3)]);
+  cluster.put(initial, [...sampleEntries(20), snapshotSummary(suspendedJobId, 5, 20)]);
+  cluster.proxies.add(initial);
+  const saved = await archiveCluster(cluster, other.path);
+  expect(saved.manifest.maps.map(({ name }) => name)).toContain(initial);
+  const copy = { ...saved, digests: new FileDigests(), fetch: async () => {} };
+  await expect(jobPart(copy, job(runningJobId))).rejects.toThrow("no complete snapshot");
 });

@@ -1,10 +1,11 @@
-/** Combines the ledger's records of map restores with their Job, so that the status and retention never lag behind it. */
+/** Combines the ledger's records of map restores with their Job or JetJob, so that the status and retention never lag behind it. */
 
 import { repairRun } from "../../../../api/archive/restored-part.ts";
 import { awaitsAcknowledgment, type Ledger } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
-import { affectsCopy, type MapRestore } from "../../ledger/map-restore-record.ts";
+import { affectsCopy, type Loader, loaderOf, type MapRestore } from "../../ledger/map-restore-record.ts";
 import type { ClusterContext } from "../cluster-context.ts";
+import { areJetJobsUnknown, knownJetJobs } from "../jobs/managed-jobs.ts";
 import { observationTime } from "../observation.ts";
 import type { PartialRestoreFacts } from "./archive-pvc-and-job-types.ts";
 
@@ -16,7 +17,10 @@ export function currentMapRestores(context: ClusterContext): MapRestore[] {
   const recorded = context.ledger?.mapRestores ?? [];
   const isNew = job?.part === "map" && !job.deleting && !recorded.some((record) => record.job === job.uid);
   const records = [...recorded, ...(isNew ? [newRecord(context, job)] : [])]
-    .flatMap((record) => followJob(context, record) ?? [])
+    .flatMap((record) => {
+      const loader = loaderOf(record);
+      return (loader ? followLoader(context, record, loader) : followJob(context, record)) ?? [];
+    })
     .map((record) => followLaterRestores(context, record));
   const surplus = records.filter(({ state }) => state === "Resolved").slice(0, -maxResolved);
   return records.filter((record) => !surplus.includes(record));
@@ -39,14 +43,25 @@ function followJob(context: ClusterContext, record: MapRestore): MapRestore | un
   return record.state === "Created" && mayBeErased ? { ...record, state: "Writing" } : record;
 }
 
+/** A load that ends under the lock under which it began is in no copy, so it leaves no record. */
+function followLoader(context: ClusterContext, record: MapRestore, { uid }: Loader): MapRestore | undefined {
+  const jetJob = knownJetJobs(context).find((each) => each.uid === uid);
+  if (jetJob && !jetJob.load?.maps.includes(record.target))
+    return record.state === "Writing" ? undefined : resolved(context, record);
+  const { jobLock, operation, stopped } = context.ledger ?? {};
+  const holdsLock = jobLock?.uid === uid && (jetJob !== undefined || areJetJobsUnknown(context));
+  return holdsLock && !operation && !stopped && !context.deleting ? record : { ...record, state: "Interrupted" };
+}
+
 function withoutJob(context: ClusterContext, record: MapRestore): MapRestore | undefined {
   const wentWithOwner = context.deleting || record.owner !== context.cluster.metadata.uid;
   if (record.state === "Writing" || wentWithOwner) return { ...record, state: "Interrupted" };
   return record.state === "Failed" ? resolved(context, record) : undefined;
 }
 
+/** A JetJob's status says nothing about a map that a later restore brings back, so the record stops following it. */
 export function resolved(context: ClusterContext, record: MapRestore): MapRestore {
-  return { ...record, state: "Resolved", until: observationTime(context) };
+  return { ...record, job: loaderOf(record) ? "" : record.job, state: "Resolved", until: observationTime(context) };
 }
 
 /** Another restore of the map or of its whole source completes it, and a restore of another copy can bring the incomplete map back. */
@@ -63,7 +78,9 @@ function followLaterRestores(context: ClusterContext, record: MapRestore): MapRe
     return resolved(context, record);
   const job = context.archive?.partialRestore;
   const isRepeated = job?.part === "map" && job.phase === "Succeeded" && job.target === record.target;
-  return isRepeated && (job.endedAt ?? job.createdAt) > wentBackAt ? resolved(context, record) : record;
+  // The finished Job of an earlier restore can still exist when a JetJob begins its load.
+  const changedAt = Math.max(wentBackAt, loaderOf(record) ? Date.parse(record.since) : 0);
+  return isRepeated && (job.endedAt ?? job.createdAt) > changedAt ? resolved(context, record) : record;
 }
 
 /** Returns the nonces of the copies that have entries which the members lack, or which a restore after a loss would lack. */

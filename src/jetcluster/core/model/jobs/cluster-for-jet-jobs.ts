@@ -19,7 +19,9 @@ import {
   suspendedJobs,
 } from "../../ledger/ledger.ts";
 import { lastGoodCopy } from "../../ledger/loss-record.ts";
+import { type Loader, loaderOf } from "../../ledger/map-restore-record.ts";
 import { expectsAutomaticRestore } from "../archive/automatic-restore.ts";
+import { mayAcknowledgeMaps } from "../archive/current-map-restores.ts";
 import { describeUnresolvedLoss } from "../loss/describe-unresolved-loss.ts";
 import { asRepairSource, copyForJobRepair, savedJobNames } from "../loss/job-repair-source.ts";
 import { observedLedger } from "../observed-ledger.ts";
@@ -84,6 +86,10 @@ export interface ClusterForJobs extends RestoreForJobs {
   /** Set if the engine's own persistence will restart the stopped cluster's jobs, so that the operator cannot keep one suspended. */
   readonly restartsJobsByItself?: true;
   readonly lock: JobLock | undefined;
+  /** The maps whose load for `spec.startFrom.copy` has not ended, with their JetJobs. Absent without a ledger. */
+  readonly unfinishedLoads?: readonly (Loader & { readonly map: string })[];
+  /** Accepts the maps of all interrupted loads and restores as they are. */
+  readonly acceptMapsCommand?: string;
   /** The lost input and output of jobs that the user has not acknowledged. */
   readonly lostRecords?: readonly OpenLoss[];
   /** Whether a loss from before the last stop is still unacknowledged. */
@@ -135,6 +141,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
   return {
     ...(ledger && describeRestore(cluster, ledger)),
     ...(ledger && describeJobRepair(cluster, ledger)),
+    ...(ledger && describeLoads(cluster, ledger)),
     ledgerEpoch: ledger?.epoch,
     version: ledger?.version,
     clusterName: runningClusterName({ cluster, statefulSet: facts }),
@@ -166,6 +173,29 @@ export function givesTurns(ledger: Ledger): boolean {
   const { changing, operation } = ledger;
   if (!changing?.rollout || operation || !isSizeRecorded(ledger, changing.to)) return false;
   return (changing.loss ?? describeUnresolvedLoss(ledger)) === undefined;
+}
+
+/** Returns the times in which the cluster's copies may have got only a part of a map. */
+export function halfRestoredMaps(statefulSet: V1StatefulSet | undefined) {
+  const { mapRestores = [] } = observedLedger({ statefulSet: statefulSet && statefulSetFacts(statefulSet) }) ?? {};
+  return mapRestores.map((record) => ({
+    map: record.target,
+    since: record.since,
+    ...(record.state === "Resolved" && { until: record.until }),
+  }));
+}
+
+function describeLoads(
+  cluster: JetCluster,
+  ledger: Ledger,
+): Pick<ClusterForJobs, "unfinishedLoads" | "acceptMapsCommand"> {
+  const unfinishedLoads = (ledger.mapRestores ?? []).flatMap((record) => {
+    const loader = loaderOf(record);
+    return loader ? { ...loader, map: record.target } : [];
+  });
+  if (!mayAcknowledgeMaps(ledger)) return { unfinishedLoads };
+  const acceptance = acceptanceValue(cluster, ledger.accepted, "acknowledge-loss");
+  return { unfinishedLoads, acceptMapsCommand: acceptValueCommand(cluster.metadata, acceptance) };
 }
 
 function describeRestore(cluster: JetCluster, ledger: Ledger): RestoreForJobs {

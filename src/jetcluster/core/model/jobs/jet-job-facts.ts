@@ -28,6 +28,8 @@ export interface JetJobFacts {
   readonly dropsAllEvents?: true;
   /** When `spec.startFrom` last set the job's state. */
   readonly stateReplacedAt?: string;
+  /** The maps that the JetJob is about to load or has not finished, and the ID of their copy. */
+  readonly load?: { readonly maps: readonly string[]; readonly copy: string };
 }
 
 export type JetJobsFacts =
@@ -63,5 +65,6 @@ export function jetJobFacts({ metadata, spec, status }: JetJob): JetJobFacts {
     ...(reason === "AwaitingTurn" && { awaitsTurn: true }),
     ...(status?.blockedBy?.some(({ check }) => check === "WatermarkInFuture") && { dropsAllEvents: true }),
     ...(status?.stateReplacedAt !== undefined && { stateReplacedAt: status.stateReplacedAt }),
+    ...(status?.unfinishedMaps && { load: { maps: status.unfinishedMaps, copy: status.startFrom?.copy ?? "" } }),
   };
 }

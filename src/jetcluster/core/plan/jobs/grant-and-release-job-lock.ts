@@ -22,6 +22,7 @@ import {
   nextLockRequest,
   runningBackups,
 } from "../checks/jet-jobs-and-lock.ts";
+import { withLoadRecorded } from "../loss/track-map-restores.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitFor } from "../step/step.ts";
 import { resumeNextWaitingJob } from "./resume-jobs-after-member-loss.ts";
@@ -42,7 +43,7 @@ export function grantJobLock(context: LedgerContext): Step | undefined {
     const message = `canceling backup ${name}, which holds up JetJob ${lock.name}: ${cause}`;
     return planEffect(context, { kind: "DeleteArchiveJob", name, uid }, message, "BackupFailed");
   }
-  const ledger = withJobLock(context.ledger, lock);
+  const ledger = withJobLock(withLoadRecorded(context, lock), lock);
   return planEffect(context, { kind: "WriteLedger", ledger }, `granting the lock to JetJob ${lock.name}`);
 }
 

@@ -2,10 +2,12 @@
 
 import { sameJson } from "../../../../lib/same-json.ts";
 import type { Ledger } from "../../ledger/ledger.ts";
-import { isUnderWay, type MapRestore } from "../../ledger/map-restore-record.ts";
+import { isUnderWay, type Loader, loaderKey, loaderOf, type MapRestore } from "../../ledger/map-restore-record.ts";
 import { usedAcceptance, withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { currentMapRestores, mayAcknowledgeMaps, resolved } from "../../model/archive/current-map-restores.ts";
 import { type ClusterContext, hasLedger, type LedgerContext } from "../../model/cluster-context.ts";
+import { knownJetJobs } from "../../model/jobs/managed-jobs.ts";
+import { observationTime } from "../../model/observation.ts";
 import { requiredAcceptValue, userAccepted } from "../../model/spec/risk-acceptance-annotation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import type { Step } from "../step/step.ts";
@@ -26,6 +28,26 @@ export function recordInterruption(context: ClusterContext, jobUid: string): Ste
   if (!own || !hasLedger(context)) return undefined;
   const next = records.map((record): MapRestore => (record === own ? { ...own, state: "Interrupted" } : record));
   return write(context, next, "recording that the restore of a map is interrupted");
+}
+
+/**
+ * Returns the ledger with a record for each map that this JetJob is about to load. It is written with the grant of the
+ * lock, so that no load begins without one. The JetJob takes over the open records of its name.
+ */
+export function withLoadRecorded(context: LedgerContext, holder: Loader): Ledger {
+  const { ledger, cluster } = context;
+  const { load } = knownJetJobs(context).find(({ uid }) => uid === holder.uid) ?? {};
+  if (!load) return ledger;
+  const job = loaderKey(holder);
+  const kept = (ledger.mapRestores ?? []).map((record) =>
+    loaderOf(record)?.name === holder.name && load.maps.includes(record.target) ? { ...record, job } : record,
+  );
+  const common = { job, owner: cluster.metadata.uid, state: "Writing", since: observationTime(context) } as const;
+  const copy = { id: load.copy, nonce: /[0-9a-f]{16}$/.exec(load.copy)?.[0] };
+  const added = load.maps
+    .filter((name) => !kept.some((record) => record.job === job && record.target === name))
+    .map((name) => ({ ...common, target: name, source: { ...copy, name } }));
+  return { ...ledger, mapRestores: [...kept, ...added] };
 }
 
 function acknowledgment(context: LedgerContext, records: Ledger["mapRestores"]): string | undefined {

@@ -1,6 +1,6 @@
 import { shellQuote } from "../../../../lib/shell-quote.ts";
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
-import { isMapIncomplete, type MapRestore } from "../../ledger/map-restore-record.ts";
+import { isMapIncomplete, loaderOf, type MapRestore } from "../../ledger/map-restore-record.ts";
 import { accepting } from "../../messages/common-remedies.ts";
 import { currentMapRestores, mayAcknowledgeMaps } from "../../model/archive/current-map-restores.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
@@ -20,12 +20,15 @@ export function describeIncompleteMap(
   const also = others.length > 0 ? `; the same holds for ${others.map((map) => `"${map}"`).join(", ")}` : "";
   const flags = [`--map=${source.name}`, ...(target === source.name ? [] : [`--as=${target}`]), "--replace"];
   const repeat = `kubectl jet backup restore ${name} -n ${namespace} ${[source.id, ...flags].map(shellQuote).join(" ")}`;
+  const loader = loaderOf(newest);
   return {
     map: target,
     observed: `The map "${target}" may be incomplete, also in new backups, because its restore failed: ${cause}${also}`,
     needed: "a complete map",
     remedies: [
-      { action: "repeat the restore, with any --bucket-of that you used", command: repeat },
+      loader
+        ? { action: `let the JetJob ${loader.name} finish its load, with the map in spec.startFrom.copy.maps` }
+        : { action: "repeat the restore, with any --bucket-of that you used", command: repeat },
       ...(accept ? [accept] : []),
     ],
   };

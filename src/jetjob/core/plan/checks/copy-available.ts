@@ -45,6 +45,21 @@ export function describeSourceVolume({ jetJob, ledger, sourceVolume }: RolloutCo
   }
 }
 
+function unfinishedLoad(names: readonly string[], acceptance: JobBlocker["remedies"][number]): JobBlocker {
+  return {
+    check: "CopyUnavailable",
+    observed: `a load for spec.startFrom.copy has not ended, so these maps may hold a part of its entries: ${names.join(", ")}`,
+    needed: "the end of that load, or your decision to start a job with the maps as they are",
+    remedies: [{ action: "to finish the load, list them in spec.startFrom.copy again" }, acceptance],
+  };
+}
+
+export function describeInheritedLoad({ cluster }: RolloutContext, names: readonly string[]): JobBlocker {
+  const action = "clear or check them, and then accept them on the cluster";
+  const command = cluster.acceptMapsCommand;
+  return unfinishedLoad(names, { action, ...(command !== undefined && { command }) });
+}
+
 /** @returns undefined if the user has accepted the maps. */
 export function mapsMayBeIncomplete(
   { jetJob, rollout }: RolloutContext,
@@ -52,13 +67,5 @@ export function mapsMayBeIncomplete(
 ): JobBlocker | undefined {
   const acceptance = acceptanceValue("keep-state", rollout.revision.number);
   if (isAccepted(jetJob, acceptance)) return undefined;
-  return {
-    check: "CopyUnavailable",
-    observed: `a load for spec.startFrom.copy has not ended, so these maps may hold a part of its entries: ${names.join(", ")}`,
-    needed: "the end of that load, or your decision to start a job with the maps as they are",
-    remedies: [
-      { action: "to finish the load, list them in spec.startFrom.copy again" },
-      acceptRisk(jetJob, "clear or check them, and then continue", acceptance),
-    ],
-  };
+  return unfinishedLoad(names, acceptRisk(jetJob, "clear or check them, and then continue", acceptance));
 }

@@ -4,12 +4,18 @@
  * after any doubt they simply run again. See docs/decisions/0171-start-from-a-copy.md.
  */
 
+import type { Millis } from "../../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../../lib/truncate-text-and-format-time.ts";
 import type { ImportTask } from "../../desired/helper-inputs.ts";
 import { type Imported, type JobLedger, nextLedger, type Rollout } from "../../ledger/ledger.ts";
-import { importedSnapshotName, importOfRollout } from "../../model/imported-state.ts";
+import { importedSnapshotName, importOfRollout, inheritedLoads } from "../../model/imported-state.ts";
 import { availableMillisSince, findHelper, type RolloutContext, timeOf } from "../../model/job-context.ts";
-import { describeImportFailure, describeSourceVolume, mapsMayBeIncomplete } from "../checks/copy-available.ts";
+import {
+  describeImportFailure,
+  describeInheritedLoad,
+  describeSourceVolume,
+  mapsMayBeIncomplete,
+} from "../checks/copy-available.ts";
 import { act, inProgress, type JobStep, record, waitFor, warning } from "../step/step.ts";
 import { backToPreparing, helperDeadlineMillis, nextAttempt, retryTime, rollBackIfIdle } from "./transitions.ts";
 
@@ -23,7 +29,7 @@ interface ImportContext extends RolloutContext {
 /** @returns undefined if the rollout needs no import, or if its snapshot is in the cluster. */
 export function importState(context: RolloutContext): JobStep | undefined {
   const imported = importOfRollout(context.ledger);
-  if (!imported) return settleUnfinishedLoad(context) ?? recordRequest(context);
+  if (!imported) return awaitInheritedLoad(context) ?? settleUnfinishedLoad(context) ?? recordRequest(context);
   const { import: last } = context.rollout;
   const isLost = context.engine.snapshots?.includes(imported.snapshot) === false;
   if (last?.members && !isLost && isStillValid(context, last)) return undefined;
@@ -61,14 +67,24 @@ function isStillValid({ cluster }: RolloutContext, { members = [] }: Attempt): b
   return members.every((uuid) => cluster.members.includes(uuid));
 }
 
+function notRequested({ jetJob, rollout }: RolloutContext, names: readonly string[]): string[] {
+  const requested = (rollout.startFrom && jetJob.spec.startFrom?.copy?.maps) || [];
+  return names.filter((name) => !requested.some((map) => map.name === name));
+}
+
+/** The cluster remembers a load whose JetJob or ledger was deleted, so the acceptance is the cluster's too. */
+function awaitInheritedLoad(context: RolloutContext): JobStep | undefined {
+  const unchecked = context.active ? [] : notRequested(context, inheritedLoads(context));
+  return unchecked.length > 0 ? waitFor(describeInheritedLoad(context, unchecked)) : undefined;
+}
+
 /** After an interrupted load, only a start that checks the same maps again goes ahead unasked. */
 function settleUnfinishedLoad(context: RolloutContext): JobStep | undefined {
-  const { jetJob, ledger, rollout, active } = context;
+  const { ledger, active } = context;
   const { imported } = ledger;
   if (imported?.maps !== "Begun") return undefined;
-  const requested = (rollout.startFrom && jetJob.spec.startFrom?.copy?.maps) || [];
   const names = (imported.source.maps ?? []).map(({ name }) => name);
-  const unchecked = names.filter((name) => !requested.some((map) => map.name === name));
+  const unchecked = notRequested(context, names);
   if (unchecked.length === 0) return undefined;
   // A job that exists now has come with a restore, and so have the maps.
   const question = active ? undefined : mapsMayBeIncomplete(context, unchecked);
@@ -81,12 +97,14 @@ function recordRequest(context: RolloutContext): JobStep | undefined {
   const { copy: source, token = "" } = jetJob.spec.startFrom ?? {};
   const snapshot = importedSnapshotName(jetJob);
   if (!source || snapshot === undefined || rollout.startFrom === undefined) return undefined;
+  const inherited = inheritedLoads(context);
+  const isBegun = ledger.imported?.maps === "Begun" || source.maps?.some(({ name }) => inherited.includes(name));
   const imported = {
     startFrom: rollout.startFrom,
     token,
     source,
     snapshot,
-    ...(ledger.imported?.maps === "Begun" && { maps: "Begun" as const }),
+    ...(isBegun && { maps: "Begun" as const }),
   };
   return record(context, { imported }, "recording the request in spec.startFrom.copy");
 }
@@ -95,7 +113,8 @@ function begin(context: ImportContext, task: Task): JobStep {
   const { imported, rollout, ledger } = context;
   const obstacle = awaitRetry(context) ?? awaitEarlierPod(context) ?? awaitSourceVolume(context, task);
   if (obstacle) return obstacle;
-  const attempt = { task, attempt: nextAttempt(context) };
+  const undo = task === "load" && { undo: { at: timeOf(context), maps: imported.maps } };
+  const attempt = { task, attempt: nextAttempt(context), ...undo };
   const { snapshot: name } = imported;
   const copies = [{ name, at: timeOf(context) }, ...(ledger.copies ?? []).filter((copy) => copy.name !== name)];
   const change = task === "import" ? { copies } : { imported: { ...imported, maps: "Begun" as const } };
@@ -140,9 +159,16 @@ function follow(context: ImportContext, attempt: Attempt): JobStep {
   // The source may need its volume to save members that are about to end, so the reader always gives way.
   if (sourceVolume && (sourceVolume !== "InUse" || !helper))
     return record(context, { rollout: { ...rollout, import: undefined } }, "leaving the volume to its cluster");
-  if (!helper) return createHelper(context, attempt);
+  if (!helper) return createAgain(context, attempt);
   const wasInterrupted = helper.isTransient || helper.createdAt < engine.stableSince;
-  if (helper.failure !== undefined) return fail(context, helper.failure, wasInterrupted ? "Transient" : "Lasting");
+  if (helper.failure !== undefined) {
+    const maps = helper.wroteNothing && attempt.undo ? attempt.undo.maps : imported.maps;
+    return fail(
+      { ...context, imported: { ...imported, maps } },
+      helper.failure,
+      wasInterrupted ? "Transient" : "Lasting",
+    );
+  }
   if (helper.succeeded) return fail(context, "the pod's report was lost", "Transient");
   const limit = helperDeadlineMillis(context);
   if (now - helper.createdAt > limit)
@@ -160,6 +186,18 @@ function follow(context: ImportContext, attempt: Attempt): JobStep {
     : inProgress("Copying", `${pod} is loading the maps`, "all entries of the maps in spec.startFrom.copy");
 }
 
+/** A Job that is not listed after this long was deleted, or never created. */
+const listingMillis: Millis = 10_000;
+
+/** The pod of a deleted Job may have written, so its successor cannot show that the maps are untouched. */
+function createAgain(context: ImportContext, { undo, ...attempt }: Attempt): JobStep {
+  if (!undo) return createHelper(context, attempt);
+  if (context.now - Date.parse(undo.at) < listingMillis)
+    return inProgress("Copying", "the pod that loads the maps is being created", "the start of that pod");
+  const rollout = { ...context.rollout, import: attempt };
+  return createHelper(context, attempt, nextLedger(context.ledger, { rollout }));
+}
+
 function recordResult(
   context: ImportContext,
   attempt: Attempt,
@@ -172,7 +210,7 @@ function recordResult(
     return record(context, { rollout: finished, imported: loaded }, `the maps of ${copy.id} are loaded`);
   }
   // A load that keeps failing follows an import that succeeds each time, and its delays must still grow.
-  const failure = imported.maps === "Begun" ? imported.failure : undefined;
+  const failure = imported.failure?.includesLoad ? imported.failure : undefined;
   const message = `the job's state in ${copy.id} is imported as ${imported.snapshot}`;
   return record(context, { rollout: finished, imported: { ...imported, copy, failure } }, message);
 }
@@ -182,7 +220,7 @@ const maxTransientFailures = 4;
 
 /**
  * Every failure releases the lock. A pod may have crashed a member itself, so even an interrupted one gets the back-off.
- * A rollback would run the old job on the maps of an unfinished load, so that load is repeated instead.
+ * A rollback would run the old job on the maps of an unfinished load, so a load that may have written is repeated instead.
  */
 function fail(context: ImportContext, cause: string, kind: "Transient" | "Lasting"): JobStep {
   const { imported, jetJob, rollout } = context;
@@ -190,7 +228,15 @@ function fail(context: ImportContext, cause: string, kind: "Transient" | "Lastin
   const count = imported.failure && imported.failure.generation === generation ? imported.failure.count + 1 : 1;
   const message = `spec.startFrom.copy could not be applied: ${cause}`;
   const isTransient = kind === "Transient" && count <= maxTransientFailures;
-  const failure = { message, at: timeOf(context), count, isTransient, generation };
+  const includesLoad = rollout.step !== "Preparing" || imported.failure?.includesLoad;
+  const failure = {
+    message,
+    at: timeOf(context),
+    count,
+    isTransient,
+    generation,
+    ...(includesLoad && { includesLoad }),
+  };
   const change = { imported: { ...imported, failure } };
   const back =
     rollout.step === "Preparing"

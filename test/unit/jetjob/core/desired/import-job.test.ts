@@ -11,6 +11,8 @@ const encrypted = (name: string): JetClusterSpecInput => ({
   losslessRestart: { archive: { encryption: { keySecretRef: { name, key: "key" } } } },
 });
 
+const halfRestored = [{ map: "totals", since: "2026-01-01T10:00:00Z", until: "2026-01-01T11:00:00Z" }];
+
 function build(task: "import" | "load", fields: object, sourceSpec?: JetClusterSpecInput) {
   const source = startFromCopy.parse({ original: "Running", maps: [{ name: "totals" }], ...fields });
   const imported = {
@@ -24,7 +26,7 @@ function build(task: "import" | "load", fields: object, sourceSpec?: JetClusterS
   const { spec } = importJob(
     { job: created.jetJob, cluster: desiredContext({ spec: encrypted("own-keys") }), clusterName: "orders" },
     { task, attempt: 4, imported, clusterId: "c1" },
-    other && { ...other, metadata: { ...other.metadata, name: "staging" } },
+    other && { cluster: { ...other, metadata: { ...other.metadata, name: "staging" } }, halfRestored },
   );
   const pod = spec!.template.spec!;
   return { pod, labels: spec!.template.metadata?.labels, task: taskOf(pod.containers[0]) };
@@ -48,6 +50,7 @@ test("reads another cluster's volume read-only, as its user and with its keys, b
   expect(task).toMatchObject({
     ...{ writes: "Maps", place: "/archive", job: "other", name: "7-0123456789abcdef", digest: foundCopy.digest },
     encryption: { secret: "staging-keys" },
+    halfRestored,
   });
   expect(pod.volumes).toContainEqual({
     name: "archive",

@@ -131,6 +131,65 @@ describe("an interrupted load", () => {
   });
 });
 
+describe("a load that fails before its first write", () => {
+  const refuse = (observation: JobObservation, isTransient?: true): Change => ({
+    observation: {
+      helpers: edit(observation, failure(observation, "no room", isTransient)).helpers.map((helper) =>
+        helper.task === "load" ? { ...helper, wroteNothing: true } : helper,
+      ),
+    },
+  });
+
+  test("is rolled back, and leaves no map unfinished", () => {
+    expect(commands(loading, refuse(loading))).toContain("Submit 1 from fraud.r2");
+    const status = statusOf(settle(loading, refuse(loading)));
+    expect(status.blockedBy?.[0]?.check).toBe("RolledBack");
+    expect(status.unfinishedMaps).toBeUndefined();
+  });
+
+  test("is rolled back after five outages, although each import succeeds", () => {
+    let current = loading;
+    for (let count = 1; count <= 4; count++)
+      current = during("load", settle(current, refuse(current, true)), { seconds: 240 });
+    expect(commands(current, refuse(current, true))).toContain("Submit 1 from fraud.r2");
+  });
+
+  test("is not rolled back if an earlier pod may have written", () => {
+    const second = during("load", settle(loading, failure(loading, "the member has left", true)), { seconds: 30 });
+    expect(commands(second, refuse(second))).toEqual(["wait CopyUnavailable"]);
+    const helpers = loading.helpers.filter(({ task }) => task !== "load");
+    const replaced = during("load", loading, { seconds: 10 }, { observation: { helpers } });
+    expect(commands(replaced, refuse(replaced))).toEqual(["wait CopyUnavailable"]);
+  });
+});
+
+describe("the cluster's record of a load", () => {
+  const leftBy = (name: string, uid = "earlier"): Change => ({
+    cluster: { unfinishedLoads: [{ name, uid, map: "totals" }] },
+  });
+
+  test("is asked for with every request for the lock, until the maps are loaded", () => {
+    const statuses = run(edit(withMembers, request())).map(statusOf);
+    expect(statuses.find(({ lockRequest }) => lockRequest)?.unfinishedMaps).toEqual(["totals"]);
+    expect(statuses.at(-1)?.unfinishedMaps).toBeUndefined();
+    expect(statusOf(settle(loading, failure(loading, "killed"))).unfinishedMaps).toEqual(["totals"]);
+  });
+
+  test("holds a new JetJob of that name, unless it finishes the load", () => {
+    expect(commands(created, leftBy("fraud"))).toEqual(["wait CopyUnavailable"]);
+    expect(commands(created, leftBy("other"))).not.toContain("wait CopyUnavailable");
+    expect(ledgerOf(during("import", created, leftBy("fraud"), request())).imported?.maps).toBe("Begun");
+    expect(commands(created, leftBy("fraud"), request())).toContainEqual(fromCopy(1));
+  });
+
+  test("outlives the JetJob's ledger", () => {
+    const lost = { ...created, jetJob: { ...created.jetJob, status: { unfinishedMaps: ["totals"] } } };
+    const asking = settle(lost, leftBy("fraud", created.jetJob.metadata.uid));
+    expect(statusOf(asking)).toMatchObject({ unfinishedMaps: ["totals"], blockedBy: [{ check: "CopyUnavailable" }] });
+    expect(statusOf(edit(asking, { cluster: { unfinishedLoads: [] } })).unfinishedMaps).toBeUndefined();
+  });
+});
+
 describe("the source's volume", () => {
   test("is not mounted while the source uses it", () => {
     const waiting = settle(stable, request(), { observation: { sourceVolume: "InUse" } });

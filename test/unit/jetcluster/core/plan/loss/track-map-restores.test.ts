@@ -14,6 +14,7 @@ import { withdrawNoticeAcknowledgment } from "../../../../../../src/jetcluster/c
 import {
   recordInterruption,
   trackMapRestores,
+  withLoadRecorded,
 } from "../../../../../../src/jetcluster/core/plan/loss/track-map-restores.ts";
 import { formedLedger, observe } from "../../observation-fixture.ts";
 
@@ -141,4 +142,57 @@ test("the acknowledgments of a map and of another loss do not stand for each oth
   const mapRestores = [record("Interrupted")];
   expect(trackMapRestores(contextWith({ mapRestores, loss: { kind: "Total", at: at(3), jobs: [] } }))).toBeUndefined();
   expect(withdrawNoticeAcknowledgment(contextWith({ mapRestores }))).toEqual({ accepted: acknowledgment });
+});
+
+const loader = { name: "fraud", uid: "f" };
+const loadRecord = (state: MapRestore["state"]) => record(state, { job: "jetjob/fraud/f" });
+const jobLock = { ...loader, token: "1" };
+
+/** @param maps those that the JetJob lists as unfinished, or undefined if it is gone */
+function withJetJob(context: LedgerContext, maps: string[] | undefined): LedgerContext {
+  const { cluster } = context;
+  const facts = {
+    ...loader,
+    suspend: false,
+    deleting: false,
+    jobId: undefined,
+    revisionJobIds: [],
+    lockRequest: undefined,
+  };
+  return clusterContext({
+    ...context,
+    cluster: { ...cluster, spec: { ...cluster.spec, jobs: { ...cluster.spec.jobs, allowJetJobs: true } } },
+    jetJobs: { known: true, jobs: maps ? [{ ...facts, load: { maps, copy: "backup-3-0123456789abcdef" } }] : [] },
+  }) as LedgerContext;
+}
+
+test.each<[string, MapRestore["state"], Partial<Ledger>, string[] | undefined, string[]]>([
+  ["runs", "Writing", { jobLock }, ["stock"], ["Writing"]],
+  ["ends under its lock", "Writing", {}, [], []],
+  ["releases the lock", "Writing", {}, ["stock"], ["Interrupted"]],
+  ["is deleted with its JetJob", "Writing", { jobLock }, undefined, ["Interrupted"]],
+  ["is repeated", "Interrupted", { jobLock }, ["stock"], ["Interrupted"]],
+  ["ends at a later attempt", "Interrupted", { jobLock }, [], ["Resolved"]],
+])("the record follows a JetJob's load that %s", (_, state, ledger, maps, expected) => {
+  const follow = (mapRestores: MapRestore[]) =>
+    currentMapRestores(withJetJob(contextWith({ ...ledger, mapRestores }), maps));
+  const records = follow([loadRecord(state)]);
+  expect(records.map((each) => each.state)).toEqual(expected);
+  expect(follow(records)).toEqual(records);
+});
+
+test("a load is not completed by an earlier restore of its map", () => {
+  const earlier = { uid: "k", phase: "Succeeded", createdAt: Date.parse(at(1)) } as const;
+  const context = withJetJob(contextWith({ mapRestores: [loadRecord("Interrupted")] }, earlier), undefined);
+  expect(currentMapRestores(context)).toMatchObject([{ state: "Interrupted" }]);
+});
+
+test("the grant of the lock records each map once, and takes over from a deleted JetJob of that name", () => {
+  const mapRestores = [record("Interrupted", { job: "jetjob/fraud/earlier" })];
+  expect(
+    withLoadRecorded(withJetJob(contextWith({ mapRestores }), ["stock", "prices"]), loader).mapRestores,
+  ).toMatchObject([
+    loadRecord("Interrupted"),
+    { job: "jetjob/fraud/f", target: "prices", state: "Writing", source: { nonce: "0123456789abcdef" } },
+  ]);
 });
