@@ -2,6 +2,7 @@ import { describe, expect, test } from "vitest";
 import { detectMutant } from "./lanes.ts";
 import { journalName } from "./model/archive-program.ts";
 import { heapBytes, Usage } from "./model/usage.ts";
+import { firstSeed } from "./settings.ts";
 import { killOperator, type Options, outcome, runningCluster, until } from "./termination-scripts.ts";
 import { deleteCluster, deletePods, edit, isStopped, setState } from "./user-actions.ts";
 import type { World } from "./world.ts";
@@ -56,6 +57,12 @@ describe("deleted pods", () => {
     setState(state).act(world);
     await world.timeline.advance(30_000);
     deletePods(world, world.pods.slice(0, count));
+    expect(await outcome(world)).toBe("kept");
+  });
+
+  test.each([0, 1, 2, 3])("leave no job hanging if two of five hand their data over together (%i)", async (offset) => {
+    const world = await runningCluster({ replicas: 5 }, { seed: firstSeed + offset });
+    deletePods(world, world.pods.slice(0, 2));
     expect(await outcome(world)).toBe("kept");
   });
 

@@ -2,9 +2,10 @@
 
 import type { Engine } from "./engine.ts";
 import type { Member } from "./member.ts";
-import { type Subcluster, stayingMemberUuids } from "./subcluster.ts";
+import { countDataMembers, type Subcluster, stayingMemberUuids } from "./subcluster.ts";
 
 const migrationMillis = 120_000;
+const jobStartMillis = 10_000;
 const pollMillis = 700;
 
 /** Handles SIGTERM. Whichever step fails, the member shuts down as one without the agent does. */
@@ -16,7 +17,15 @@ export function demoteAndShutDown(engine: Engine, member: Member): void {
     shutDown();
     return;
   }
-  giveUpData(engine, member, stepsOf(engine, member, shutDown), shutDown);
+  const step = stepsOf(engine, member, shutDown);
+  giveUpData(engine, member, step, (subcluster) =>
+    haveJobsStarted(subcluster) ? shutDown() : step(jobStartMillis, haveJobsStarted, shutDown),
+  );
+}
+
+function haveJobsStarted(subcluster: Subcluster): boolean {
+  const members = countDataMembers(subcluster);
+  return !subcluster.jobs.all().some(({ status, quorum }) => status === "NOT_RUNNING" && quorum <= members);
 }
 
 /** A demotion with the engine's own tools, after which the member stays. */

@@ -48,6 +48,12 @@ final class Demotion implements Callable<Void> {
         } else {
             logger.warning("Hazelcast refused the demotion, so jobs pause for the rest of the migration.");
         }
+        return Time.within(STEP_SECONDS, this::awaitRestarts);
+    }
+
+    /** Another member may have left during the migration. A job that is waiting to restart would hang after this shutdown. */
+    private Void awaitRestarts() throws ReflectiveOperationException, InterruptedException {
+        awaitStart(activeJobs());
         return null;
     }
 

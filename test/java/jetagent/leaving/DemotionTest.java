@@ -39,6 +39,13 @@ class DemotionTest {
     }
 
     @Test
+    void theShutdownWaitsForAJobThatAnotherMemberHasInterrupted() throws Exception {
+        demoteWithJob(
+                () -> member.migratedAt != null && member.now < 6_000 ? JobStatus.NOT_RUNNING : JobStatus.RUNNING);
+        assertEquals(6_000, member.now);
+    }
+
+    @Test
     void aJobWithoutItsQuorumIsNotWaitedFor() throws Exception {
         member.hasQuorum = false;
         assertEquals(2_000, demoteWithJob(() -> JobStatus.NOT_RUNNING));
