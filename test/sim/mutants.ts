@@ -161,9 +161,9 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "reverting a scale-up removes pods that have joined",
-    caughtBy: "converges",
+    caughtBy: "endStateIsCorrect",
     plan: revertScaleUpAtOnce,
-    workloads: ["undo it", "sizes"],
+    workloads: ["for a pod in the middle and undo it"],
   },
   {
     name: "a scale-down removes two members at once",
