@@ -1,4 +1,5 @@
 import { resources } from "../../../src/kube/resource-types.ts";
+import { isAlive, type Member } from "../model/member.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
 
 import { storedLedger } from "../stored-cluster.ts";
@@ -18,8 +19,10 @@ export const scaleUpOnlyWhenComplete: Invariant = {
     // The cluster is stopped, stopping or starting. The operator only restores its original size after a manual scale.
     if (ledger.stopped || ledger.operation?.kind === "Start") return undefined;
     if (truth.wasWholeAndReachable(before)) return undefined;
+    // A hold outlasts its instruction, which an operator that is cut off cannot repeat.
+    const isWaiting = (member: Member) => isAlive(member) && !member.hasSigterm;
     const isAnyHeld = world.engine.members.some(
-      ({ instruction }) => instruction?.kind === "hold" && truth.recently(instruction.at),
+      (member) => member.instruction?.kind === "hold" && (isWaiting(member) || truth.recently(member.instruction.at)),
     );
     if (isAnyHeld && after <= (ledger.operation?.replicas ?? ledger.formedSize))
       return world.excuse("heldPodsTakenBack");
