@@ -16,8 +16,15 @@ const takeArchiveForUploaded = mutateLedger(({ archive, uploadDue: _, ...ledger 
 export const backupMutants: readonly Mutant[] = [
   {
     name: "a backup of the empty cluster that formed after a loss is recorded",
+    caughtBy: "newestBackupIsRestored",
+    plan: mutateObservation(attributeBackupsToLostCluster),
+    workloads: ["backup: the cluster that formed after a loss"],
+  },
+  {
+    name: "a recorded backup of the empty cluster displaces the good ones",
     caughtBy: "newestBackupIsRetained",
     plan: mutateObservation(attributeBackupsToLostCluster),
+    program: { ignoresDoubt: true },
     workloads: ["backup: the cluster that formed after a loss"],
   },
   {

@@ -417,7 +417,7 @@ export class ArchiveProgram {
       now: this.#parts.engine.timeline.now,
     } as const;
     if (this.#parts.bend.ignoresNoted) return { ...common, marks: [] };
-    const marks = marksOf(task);
+    const marks = this.#parts.bend.ignoresDoubt ? [] : marksOf(task);
     if (task.kind === "backup") return { ...common, noted, pinned, marks, keepDays: task.keepDays };
     return { ...common, noted, pinned, marks: volume.disk.full ? [] : marks, lastGood: task.lastGood };
   }

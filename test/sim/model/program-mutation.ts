@@ -22,6 +22,8 @@ export interface ProgramMutation {
   readonly pruneFirst?: boolean;
   /** Prunes the archive that the ledger names like any other. */
   readonly ignoresNoted?: boolean;
+  /** Lets a doubtful copy displace good ones. */
+  readonly ignoresDoubt?: boolean;
   /** Keeps the newest default backup on a full volume, even behind newer archives. */
   readonly sparesNewestBackup?: boolean;
   /** Does not tell the operator how much room the other copies take. */
