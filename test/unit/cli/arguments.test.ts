@@ -48,7 +48,7 @@ const invalidArguments: readonly (readonly [argv: readonly string[], given: stri
   [["status", "--request-timeout", "1 min"], '"1 min"', "30s"],
   [["stop", "orders", "--wait", "--timeout=soon"], '"soon"', "30s"],
   [["stop", "orders", "--timeout=1m"], "--timeout=1m", "--wait"],
-  [["check", "orders", "--skip=zones,all"], '"all"', "network, pings"],
+  [["check", "orders", "--skip=zones,all"], '"all"', "network, tls"],
   [["completion", "csh"], '"csh"', "bash or zsh"],
   [["help", "stauts"], '"stauts"', "did you mean status"],
   [["status", "--all-namespaces=no"], "--all-namespaces=no", "flag --all-namespaces does not"],
