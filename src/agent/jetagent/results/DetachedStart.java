@@ -69,17 +69,20 @@ final class DetachedStart {
      * the same name. A job that is suspended at this very snapshot would commit the same records, and may never be resumed.
      */
     private static boolean isOfOtherJob(String snapshot, Processor.Context context) {
-        SnapshotValidationRecord origin = read(JobRepository.EXPORTED_SNAPSHOTS_DETAIL_CACHE, snapshot, context);
-        JobRecord job = origin == null ? null : read(JobRepository.JOB_RECORDS_MAP_NAME, origin.jobId(), context);
+        SnapshotValidationRecord origin =
+                (SnapshotValidationRecord) read(JobRepository.EXPORTED_SNAPSHOTS_DETAIL_CACHE, snapshot, context);
+        JobRecord job =
+                origin == null ? null : (JobRecord) read(JobRepository.JOB_RECORDS_MAP_NAME, origin.jobId(), context);
         if (job == null
                 || Objects.equals(job.getConfig().getName(), context.jobConfig().getName())) {
             return false;
         }
-        JobExecutionRecord execution = read(JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME, origin.jobId(), context);
+        JobExecutionRecord execution =
+                (JobExecutionRecord) read(JobRepository.JOB_EXECUTION_RECORDS_MAP_NAME, origin.jobId(), context);
         return execution != null && !(execution.isSuspended() && execution.snapshotId() == origin.snapshotId());
     }
 
-    private static <V> V read(String map, Object key, Processor.Context context) {
-        return JobNotes.<V>named(context, map).use(entries -> entries.get(key));
+    private static Object read(String map, Object key, Processor.Context context) {
+        return JobNotes.named(context, map).use(entries -> entries.get(key));
     }
 }
