@@ -1,4 +1,7 @@
-/** Runs the commands that the status prints. The user decides nothing else, except to correct a broken program, to clear a map or to give up a copy or a volume. */
+/**
+ * Runs the commands that the status prints. The user decides nothing else, except to correct a broken program, to
+ * clear a map or to give up a copy or a volume.
+ */
 
 import { clearLookup } from "../imports.ts";
 import { behaviorOf, canBePrepared, mainClassOf, mayFailToStart, programSpec, requestedProgram } from "../programs.ts";
