@@ -17,6 +17,7 @@ test("describes the running members instead of the spec", () => {
   const spec = { version: "5.8.0", allowUntestedVersion: "5.8", clusterName: "edited", replicas: 5 };
   expect(described(ledger, { spec })).toEqual({
     ledgerEpoch: 4,
+    unfinishedLoads: [],
     version: "5.7.0",
     clusterName: "running",
     size: 3,
