@@ -15,7 +15,7 @@ export function observeSourceVolume(
 ): SourceVolume | undefined {
   const name = ledger && importOfRollout(ledger)?.source.cluster;
   if (name === undefined) return undefined;
-  // The PVC of a deleted cluster has nobody who allows the access.
+  // A deleted cluster has no spec that could allow access to its PVC.
   const source = caches.jetClusters.get(namespace, name);
   if (!source || source.metadata.deletionTimestamp !== undefined) return "NoCluster";
   if (!source.spec.jobs.allowJetJobs) return "NotAllowed";

@@ -11,7 +11,7 @@ import type { TlsRecord, UserAuthority } from "./tls-record.ts";
 type CaBundle = { readonly certificates: readonly string[] } | { readonly problem: string };
 
 /**
- * The certificates are written anew, so that other line breaks are no change of the CAs.
+ * The certificates are encoded again, so that other line breaks do not count as a change of the CAs.
  * @foreign user
  */
 export function readCaBundle({ tls }: JetClusterSpec): CaBundle {
