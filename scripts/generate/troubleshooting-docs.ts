@@ -60,10 +60,10 @@ export function withTables(page: string, tables: TablesByHeading): string {
   return sections.join("");
 }
 
-/** The links in the reasons' texts are relative to the troubleshooting page. */
+/** The links in the reasons' texts are relative to the guide, and a bare anchor is a section of the troubleshooting page. */
 function withLinksFrom(file: string, text: string): string {
   return text.replaceAll(/(?<=\]\()[\w./-]*(?=[#)])/g, (path) =>
-    posix.relative(posix.dirname(file), posix.join("docs/guide", path || "troubleshooting.md")),
+    posix.relative(posix.dirname(file), posix.join("docs/guide", path || "../reference/troubleshooting.md")),
   );
 }
 

@@ -28,7 +28,7 @@ test("the first job runs in the JVM of its main method", { timeout: 300_000 }, a
   const source = join(repositoryRoot, "examples/first-job/src/main/java/first/FirstJob.java");
   await run(["javac", "-proc:none", "-cp", engine, "-d", join(work, "target/classes"), source]);
 
-  const command = lastBlock("building-jobs.md", "Running and debugging on your machine");
+  const command = lastBlock("deploying-jobs.md", "Running and debugging on your machine");
   const env = { ...process.env, JAVA_TOOL_OPTIONS: frugalJavaOptions.join(" ") };
   const job = spawn("bash", ["-c", `exec ${command}`], { cwd: work, env, stdio: ["ignore", "pipe", "inherit"] });
   const exited = once(job, "exit");
@@ -58,7 +58,7 @@ test("a job that fails on a record continues with its state once it rejects such
       libraries: [await kafkaConnector()],
     });
   };
-  const documented = lastBlock("kafka.md", "Records that cannot be parsed");
+  const documented = lastBlock("sources-and-sinks.md", "Records that cannot be parsed");
   await rig.command("kafka create amounts 1");
   await rig.command("kafka write amounts 1 5");
   const strict = await rig.submit(await prepare(documented.replace("return null;", "throw e;")));

@@ -1,7 +1,8 @@
 /**
  * This folder lists every reason that the controllers report. The code takes its types from these tables, and
  * `npm run generate` copies their text, which is Markdown, into docs/reference/reasons.md. Write links as you would in
- * docs/guide/troubleshooting.md, which has the longer remedies. Reasons are part of the API, so a released one is never renamed.
+ * the guide. A bare anchor is a section of docs/reference/troubleshooting.md, which has the longer remedies.
+ * Reasons are part of the API, so a released one is never renamed.
  */
 
 export interface Explanation {

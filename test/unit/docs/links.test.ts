@@ -66,11 +66,11 @@ test("docs/README.md links to every page", () => {
   expect(userPages.filter((page) => page !== start && !linked.includes(page))).toEqual([]);
 });
 
-// The messages and CRDs of released versions name these pages and sections.
+// Messages and CRDs name these pages and sections.
 test.each([
-  ["backup-and-recovery.md", "credentials"],
-  ["kafka.md", "expired-transactions"],
-  ["connectors.md", "prepared-transactions"],
+  ["../reference/backup-storage.md", "credentials"],
+  ["../reference/kafka.md", "expired-transactions"],
+  ["sources-and-sinks.md", "prepared-transactions"],
   ["monitoring.md", "late-events"],
   ["upgrade.md", "another-minor-version-of-the-engine"],
 ])("%s keeps the section %s", (page, anchor) => {

@@ -110,7 +110,7 @@ export const s3 = z
       .exactOptional(),
   })
   .describe(
-    "A bucket in Amazon S3 or an S3-compatible store. docs/guide/backup-and-recovery.md lists the required permissions.",
+    "A bucket in Amazon S3 or an S3-compatible store. docs/reference/backup-storage.md lists the required permissions.",
   );
 
 export const azure = z

@@ -17,7 +17,7 @@ import java.util.function.BiFunction;
 
 /**
  * Finds the stages of a JAR's job whose results a restart or a restore can change. A new kind needs a line in one of the
- * {@code check} methods, its name in {@code findings.ts}, its text in {@code finding-kinds.ts}, and a row in {@code restart-warnings.md}.
+ * {@code check} methods, its name in {@code findings.ts}, its text in {@code finding-kinds.ts}, and a row in {@code findings.md}.
  */
 public final class RestartRisks {
     static final String KAFKA_SOURCE = "KafkaProcessors|StreamKafkaP";

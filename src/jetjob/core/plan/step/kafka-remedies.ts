@@ -64,6 +64,6 @@ export function unknownTransactionRemedy(error: string): string | undefined {
   return error.includes("InvalidPidMappingException")
     ? "the Kafka brokers do not know the job's transactions, because those have expired or belong to other brokers; " +
         "if every start fails, keep the state by running one revision with spec.config.processingGuarantee: AtLeastOnce, " +
-        'as "Expired transactions" in docs/guide/kafka.md describes'
+        'as "Expired transactions" in docs/reference/kafka.md describes'
     : undefined;
 }
