@@ -1,5 +1,5 @@
 # Creates a new cluster from the newest backup that production.yaml uploaded from the namespace "shop".
-# Stop the old cluster first, or both will run the same jobs. See docs/guide/restoring.md.
+# Stop the old cluster first, or both will run the same jobs. See docs/guide/backup-and-restore.md.
 #
 # Only the data and the jobs are restored. Copy the rest of your spec, such as config and classPath, from the old cluster.
 apiVersion: jet-operator.io/v1beta1

@@ -544,7 +544,7 @@ spec:
                                 maxLength: 1024
                         encryption:
                           type: object
-                          description: Encrypts new archives and backups, on the volume and in the bucket. A lost key loses their data. See docs/guide/encrypting-copies.md.
+                          description: Encrypts new archives and backups, on the volume and in the bucket. A lost key loses their data. See docs/guide/backup-and-restore.md.
                           required:
                             - keySecretRef
                           properties:
@@ -709,7 +709,7 @@ spec:
                       properties:
                         s3:
                           type: object
-                          description: A bucket in Amazon S3 or an S3-compatible store. docs/guide/backup-and-recovery.md lists the required permissions.
+                          description: A bucket in Amazon S3 or an S3-compatible store. docs/reference/backup-storage.md lists the required permissions.
                           required:
                             - bucket
                           properties:
@@ -985,7 +985,7 @@ spec:
                   properties:
                     s3:
                       type: object
-                      description: A bucket in Amazon S3 or an S3-compatible store. docs/guide/backup-and-recovery.md lists the required permissions.
+                      description: A bucket in Amazon S3 or an S3-compatible store. docs/reference/backup-storage.md lists the required permissions.
                       required:
                         - bucket
                       properties:
@@ -5875,7 +5875,7 @@ spec:
                       format: int32
                 acceptFindings:
                   type: array
-                  description: The [findings](../guide/restart-warnings.md) that are intended, each as `NAME:STAGE`, or as `NAME` for all stages. An accepted finding neither holds back a revision nor appears in `status.warnings`. A change does not restart the job.
+                  description: The [findings](findings.md) that are intended, each as `NAME:STAGE`, or as `NAME` for all stages. An accepted finding neither holds back a revision nor appears in `status.warnings`. A change does not restart the job.
                   maxItems: 64
                   x-kubernetes-list-type: set
                   items:
@@ -6222,7 +6222,7 @@ spec:
                       description: Set it to true to start without state.
                     time:
                       type: string
-                      description: Starts without state, and [reads each Kafka partition](../guide/kafka.md#replaying-a-topic) from this time on, such as 2026-03-01T08:00:00Z.
+                      description: Starts without state, and [reads Kafka](../guide/sources-and-sinks.md#replaying-a-topic) from this time on, such as 2026-03-01T08:00:00Z.
                       format: date-time
                       pattern: ^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(\.\d+)?(Z|[+-][01]\d:[0-5]\d)$
                       minLength: 1

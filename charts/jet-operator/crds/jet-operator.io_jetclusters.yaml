@@ -529,7 +529,7 @@ spec:
                                 maxLength: 1024
                         encryption:
                           type: object
-                          description: Encrypts new archives and backups, on the volume and in the bucket. A lost key loses their data. See docs/guide/encrypting-copies.md.
+                          description: Encrypts new archives and backups, on the volume and in the bucket. A lost key loses their data. See docs/guide/backup-and-restore.md.
                           required:
                             - keySecretRef
                           properties:
@@ -694,7 +694,7 @@ spec:
                       properties:
                         s3:
                           type: object
-                          description: A bucket in Amazon S3 or an S3-compatible store. docs/guide/backup-and-recovery.md lists the required permissions.
+                          description: A bucket in Amazon S3 or an S3-compatible store. docs/reference/backup-storage.md lists the required permissions.
                           required:
                             - bucket
                           properties:
@@ -970,7 +970,7 @@ spec:
                   properties:
                     s3:
                       type: object
-                      description: A bucket in Amazon S3 or an S3-compatible store. docs/guide/backup-and-recovery.md lists the required permissions.
+                      description: A bucket in Amazon S3 or an S3-compatible store. docs/reference/backup-storage.md lists the required permissions.
                       required:
                         - bucket
                       properties:

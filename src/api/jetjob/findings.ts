@@ -69,6 +69,6 @@ export const acceptFindings = z
   .meta({
     ...listSet,
     description:
-      "The [findings](../guide/restart-warnings.md) that are intended, each as `NAME:STAGE`, or as `NAME` for all stages. " +
+      "The [findings](findings.md) that are intended, each as `NAME:STAGE`, or as `NAME` for all stages. " +
       "An accepted finding neither holds back a revision nor appears in `status.warnings`. A change does not restart the job.",
   });

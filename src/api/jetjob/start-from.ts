@@ -14,7 +14,7 @@ const forms = {
     .meta({
       format: "date-time",
       description:
-        "Starts without state, and [reads each Kafka partition](../guide/kafka.md#replaying-a-topic) from this time on, such as 2026-03-01T08:00:00Z.",
+        "Starts without state, and [reads Kafka](../guide/sources-and-sinks.md#replaying-a-topic) from this time on, such as 2026-03-01T08:00:00Z.",
     })
     .exactOptional(),
 };

@@ -31,7 +31,7 @@ export const archiveErrors = {
   },
   EncryptionKey: {
     meaning: "The key for a copy is missing from the Secret, is not valid, or has another value than before.",
-    advice: "Put the key that the message names [into the Secret](encrypting-copies.md#if-a-key-is-missing).",
+    advice: "Put the key that the message names [into the Secret](../reference/backup-storage.md#if-a-key-is-missing).",
   },
   EngineVersion: {
     meaning: "The running engine version cannot read this archive.",
@@ -62,7 +62,7 @@ export const archiveErrors = {
   NewerCopyExists: {
     meaning:
       "A start found a newer copy on the volume than the archive of the recorded stop, as after a restore of etcd.",
-    advice: "[Choose the copy](restoring.md#restoring-kubernetes-objects) to start from.",
+    advice: "[Choose the copy](../reference/backup-rules.md#restoring-kubernetes-objects) to start from.",
   },
   NoMembers: {
     meaning: "A backup started while no member was running, or a member of a migration's source cannot be read.",
@@ -74,7 +74,7 @@ export const archiveErrors = {
   },
   NotEncrypted: {
     meaning: "The cluster has encryption, and a copy without it was about to be restored or uploaded.",
-    advice: "Make a new backup, or [allow such copies](encrypting-copies.md#copies-without-encryption).",
+    advice: "Make a new backup, or [allow such copies](../reference/backup-storage.md#copies-without-encryption).",
   },
   NotTakenOver: {
     meaning: "The master did not pick up the restored jobs in time.",
@@ -82,7 +82,7 @@ export const archiveErrors = {
   },
   OtherCluster: {
     meaning: "A backup found that all members had been replaced, and did not copy the empty cluster.",
-    advice: "[Restore a backup or acknowledge the loss](recovery.md#all-members-were-lost).",
+    advice: "[Restore a backup or acknowledge the loss](incidents.md#all-members-were-lost).",
   },
   OtherJobs: {
     meaning: "The cluster has jobs that are not in the archive.",

@@ -68,7 +68,7 @@ export const warningReasons = {
     meaning:
       "The archives and other copies would not fit on the PVC, by the operator's estimate. A stop is still attempted, and checks the real free space first.",
     advice:
-      "[Enlarge the volume](scaling.md#the-archives-volume), keep fewer archives, or [delete a copy](backup-and-recovery.md#deleting-a-backup).",
+      "[Enlarge the volume](scaling.md#the-archives-volume), keep fewer archives, or [delete a copy](backup-and-restore.md#deleting-a-backup).",
   },
   ArchiveVolumeUnavailable: {
     meaning:
@@ -81,12 +81,12 @@ export const warningReasons = {
   },
   BackupOutdated: {
     meaning: "Backups exist, but a recovery would not reflect the last stop, restore or `startFrom`.",
-    advice: "Wait for the upload or the schedule, or [make a backup now](backup-and-recovery.md#making-a-backup-now).",
+    advice: "Wait for the upload or the schedule, or [make a backup now](backup-and-restore.md#making-a-backup-now).",
   },
   BackupOverdue: {
     meaning: "A scheduled time has passed without a good backup, for example because a quota refuses the Job.",
     advice:
-      "Read the events of the CronJob `NAME-backup`, then [make a backup now](backup-and-recovery.md#making-a-backup-now).",
+      "Read the events of the CronJob `NAME-backup`, then [make a backup now](backup-and-restore.md#making-a-backup-now).",
   },
   BackupsFewer: {
     meaning:
@@ -133,20 +133,22 @@ export const warningReasons = {
   },
   InputLost: {
     meaning: "Kafka had deleted records before a job read them. The message has their offsets.",
-    advice: "Repair the job's results, [raise the retention](kafka.md#lost-input), and accept `acknowledge-loss`.",
+    advice:
+      "Repair the job's results, [raise the retention](sources-and-sinks.md#lost-input), and accept `acknowledge-loss`.",
   },
   JournalOverflowed: {
     meaning: "Events had left a journal before a job read them.",
-    advice: "Repair its results, [enlarge the journal](connectors.md#event-journals), and accept `acknowledge-loss`.",
+    advice:
+      "Repair its results, [enlarge the journal](sources-and-sinks.md#event-journals), and accept `acknowledge-loss`.",
   },
   DroppedAsLate: {
     meaning: "A job has dropped events as late after a Kafka record from the future. The message has its offset.",
-    advice: "[Read them again](kafka.md#a-record-from-the-future), and accept `acknowledge-loss`.",
+    advice: "[Read them again](../reference/kafka.md#a-record-from-the-future), and accept `acknowledge-loss`.",
   },
   OutputLost: {
     meaning: "Kafka has aborted records that a job will not write again.",
     advice:
-      "Write them again from an older snapshot, [raise the timeout](kafka.md#transactions), and accept `acknowledge-loss`.",
+      "Write them again from an older snapshot, [raise the timeout](sources-and-sinks.md#transactions), and accept `acknowledge-loss`.",
   },
   JobsToSubmit: {
     meaning: "After an engine upgrade, jobs are waiting to be resubmitted.",
@@ -154,7 +156,8 @@ export const warningReasons = {
   },
   MembersUnpatched: {
     meaning:
-      "Members lack the patch for [snapshots](#snapshotincomplete), [results](results.md) or [job classes](building-jobs.md#classes-of-keys-and-state), " +
+      "Members lack the patch for [snapshots](#snapshotincomplete), " +
+      "[results](../reference/results.md) or [job classes](deploying-jobs.md#classes-of-keys-and-state), " +
       "or run an [untested version](limits.md#untested-engine-versions) or the agent of an earlier operator.",
     advice: "Follow the message, which says whether a rolling update is safe.",
   },
@@ -162,7 +165,7 @@ export const warningReasons = {
     meaning:
       "Some jobs would run on both sides of a split, because they lack split-brain protection or their quorum is too low.",
     advice:
-      "[Enable the protection](jet-jobs.md#configuration), and submit them again. To raise a quorum, run `kubectl jet restart NAME`.",
+      "[Enable the protection](deploying-jobs.md#configuration), and submit them again. To raise a quorum, run `kubectl jet restart NAME`.",
   },
   JobsVanished: {
     meaning: "A job disappeared without being canceled, usually with failed members.",
@@ -181,7 +184,7 @@ export const warningReasons = {
   LastBackupFailed: {
     meaning:
       "A backup or an upload failed or could not start, and none has succeeded since. The message gives the time of the newest good one.",
-    advice: "Fix the cause, then [make a backup now](backup-and-recovery.md#making-a-backup-now).",
+    advice: "Fix the cause, then [make a backup now](backup-and-restore.md#making-a-backup-now).",
   },
   LossUnknown: {
     meaning: "The operator could not determine what a stop would lose.",
@@ -195,7 +198,7 @@ export const warningReasons = {
     meaning:
       "None of the previous members is left. The `StateLost` condition is Unknown until all new members have connected.",
     advice:
-      "If the condition becomes True, [restore a backup or acknowledge the loss](recovery.md#all-members-were-lost).",
+      "If the condition becomes True, [restore a backup or acknowledge the loss](incidents.md#all-members-were-lost).",
   },
   MembersShareNode: {
     meaning: "One node runs more members than there are partition backups.",
@@ -204,7 +207,7 @@ export const warningReasons = {
   },
   NoBackupYet: {
     meaning: "No backup has been made or has reached `spec.backup.to` yet.",
-    advice: "Wait for the upload or the schedule, or [make a backup now](backup-and-recovery.md#making-a-backup-now).",
+    advice: "Wait for the upload or the schedule, or [make a backup now](backup-and-restore.md#making-a-backup-now).",
   },
   NoRangeAdmitted: {
     meaning: "`spec.externalAccess` is set, but the NetworkPolicy admits no external addresses.",

@@ -38,7 +38,7 @@ export const eventReasons = {
   },
   RestoreCanceled: {
     meaning: "Warning: a save or restore of the whole cluster has interrupted the restore of one map or job.",
-    advice: "[Repeat it](restoring.md#restoring-one-map).",
+    advice: "[Repeat it](backup-and-restore.md#restoring-one-map).",
   },
   RestoreCompleted: { meaning: "The archive has been restored, and jobs are about to resume." },
   ChangeClusterState: { meaning: "The operator changed Hazelcast's cluster state for a stop or start." },

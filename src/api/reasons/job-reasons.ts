@@ -26,7 +26,7 @@ export const jobBlockReasons = {
   ClusterStateLost: {
     resolution: "NeedsUser",
     meaning: "The cluster has lost state, and a restore would discard what is deployed now.",
-    advice: "[Restore the cluster](recovery.md), or acknowledge the loss on the JetCluster.",
+    advice: "[Restore the cluster](incidents.md), or acknowledge the loss on the JetCluster.",
   },
   ClusterStopped: {
     resolution: "Transient",
@@ -57,7 +57,7 @@ export const jobBlockReasons = {
     meaning:
       "The copy in `spec.startFrom.copy` cannot be read, lacks the job or a map, or does not fit in the members' heaps. Or a listed map has other entries.",
     advice:
-      "Remove the cause that the status names, or correct the field. The operator tries again. See [Promoting a job](restoring.md#promoting-a-job).",
+      "Remove the cause that the status names, or correct the field. The operator tries again. See [Promoting a job](upgrading-jobs.md#promoting-a-job).",
   },
   EngineUpgradePending: {
     resolution: "Transient",
@@ -68,13 +68,13 @@ export const jobBlockReasons = {
     resolution: "NeedsUser",
     meaning:
       "The new revision adds a stage that is known to fail or to give wrong results, or a [password](security.md#passwords). The old job keeps running.",
-    advice: "Apply [the remedy](restart-warnings.md), or add the finding's name to `spec.acceptFindings`.",
+    advice: "Apply [the remedy](../reference/findings.md), or add the finding's name to `spec.acceptFindings`.",
   },
   HeldByCluster: {
     resolution: "Transient",
     meaning: "A loss of members, a split or a restore left the job suspended, and the cluster decides when it resumes.",
     advice:
-      "See [Split brain](failures.md#split-brain) or [Restoring with the jobs suspended](restoring.md#restoring-with-the-jobs-suspended).",
+      "See [Split brain](incidents.md#split-brain) or [Restoring with the jobs suspended](backup-and-restore.md#restoring-with-the-jobs-suspended).",
   },
   JetJobsNotAllowed: {
     resolution: "NeedsUser",
@@ -95,7 +95,8 @@ export const jobBlockReasons = {
     resolution: "NeedsUser",
     meaning: "The ConfigMap `NAME-job-ledger` belongs to something else, such as a retained job in another cluster.",
     advice:
-      "Wait if a JetJob of this name was just deleted. Otherwise, use another name, or [delete the retained state](jet-jobs.md#retained-state).",
+      "Wait if a JetJob of this name was just deleted. Otherwise, use another name, " +
+      "or [delete the retained state](../reference/jetjob-rules.md#retained-state).",
   },
   LedgerTooNew: {
     resolution: "NeedsUser",
@@ -149,7 +150,7 @@ export const jobBlockReasons = {
   SkipsUnconfirmed: {
     resolution: "NeedsUser",
     meaning: "A JetJob that has not run yet has entries in `spec.kafka.skip`, which may be meant for an earlier topic.",
-    advice: "[Remove or accept](kafka.md#records-that-cannot-be-parsed) the entries.",
+    advice: "[Remove or accept](sources-and-sinks.md#records-that-cannot-be-parsed) the entries.",
   },
   SnapshotDamaged: {
     resolution: "NeedsUser",
@@ -159,7 +160,7 @@ export const jobBlockReasons = {
   SnapshotIncomplete: {
     resolution: "NeedsUser",
     meaning: "The job's snapshots are missing entries, so suspending it would lose state.",
-    advice: "See [SnapshotIncomplete](troubleshooting.md#snapshotincomplete).",
+    advice: "See [SnapshotIncomplete](../reference/troubleshooting.md#snapshotincomplete).",
   },
   SnapshotNotFound: {
     resolution: "NeedsUser",
@@ -169,7 +170,8 @@ export const jobBlockReasons = {
   },
   SnapshotsOverdue: {
     resolution: "NeedsUser",
-    meaning: "The job runs, but [completes no snapshots](jet-jobs.md#whether-data-flows). The message names the stage.",
+    meaning:
+      "The job runs, but [completes no snapshots](deploying-jobs.md#whether-data-flows). The message names the stage.",
     advice: "Look for a connector that retries in `kubectl jet logs jetjob/NAME`, and repair the system that it calls.",
   },
   SnapshotUnchecked: {
@@ -192,18 +194,19 @@ export const jobBlockReasons = {
     resolution: "NeedsUser",
     meaning:
       "A JDBC sink keeps retrying the exception in the message. Or, in a job without snapshots, a stage has taken none of its waiting items for a minute.",
-    advice: "Repair the system that the stage calls, or [drop a rejected row](recovery.md#a-sink-keeps-retrying).",
+    advice: "Repair the system that the stage calls, or [drop a rejected row](incidents.md#a-sink-keeps-retrying).",
   },
   StagesAmbiguous: {
     resolution: "NeedsUser",
     meaning:
       "Stateful stages have the same generated name, so state could go to the wrong one. Adding one is refused, and a first deployment gets a warning.",
-    advice: "[Name the stages](jet-jobs.md#naming-stages) with `setName`.",
+    advice: "[Name the stages](upgrading-jobs.md#naming-stages) with `setName`.",
   },
   StartNotPossible: {
     resolution: "NeedsUser",
     meaning:
-      "`spec.startFrom` needs the current agent on all members, or its [time](kafka.md#replaying-a-topic) cannot be applied. The old job keeps running.",
+      "`spec.startFrom` needs the current agent on all members, or its [time](sources-and-sinks.md#replaying-a-topic) cannot be applied. " +
+      "The old job keeps running.",
     advice: "Restart the cluster or correct the spec, as the status describes.",
   },
   StateLost: {
@@ -214,8 +217,9 @@ export const jobBlockReasons = {
   StateWouldBeDropped: {
     resolution: "NeedsUser",
     meaning:
-      "A stage that has state was renamed, removed or [changed](jet-jobs.md#naming-stages), or a [recreated JetJob](jet-jobs.md#creating-a-jetjob-again) " +
-      "has a `spec.startFrom` that may be old, or finds the [state of another program](jet-jobs.md#retained-state).",
+      "A stage that has state was renamed, removed or [changed](upgrading-jobs.md#naming-stages), " +
+      "or a [recreated JetJob](../reference/jetjob-rules.md#creating-a-jetjob-again) " +
+      "has a `spec.startFrom` that may be old, or finds the [state of another program](../reference/jetjob-rules.md#retained-state).",
     advice:
       "Give the stage its previous name, or list it in `spec.upgrade.dropStateOf`. Otherwise, choose as the status describes.",
   },
@@ -260,7 +264,7 @@ export const jobBlockReasons = {
     resolution: "NeedsUser",
     meaning:
       "An event that is dated in the future has raised the watermark, so a stage drops all later events as late.",
-    advice: "[Reset the watermark](kafka.md#a-record-from-the-future), which keeps the state.",
+    advice: "[Reset the watermark](../reference/kafka.md#a-record-from-the-future), which keeps the state.",
   },
 } satisfies Record<string, BlockingProblem<"Transient" | "NeedsUser">>;
 
@@ -286,11 +290,11 @@ export const jobEventReasons = {
   InputMayBeSkipped: {
     meaning: "The job has a source that can skip input whenever the job restarts.",
     advice:
-      "For Kafka, [load the current agent](../reference/agent.md#members-without-a-duty). [Replace](restart-warnings.md) a file watcher or a socket.",
+      "For Kafka, [load the current agent](../reference/agent.md#members-without-a-duty). [Replace](../reference/findings.md) a file watcher or a socket.",
   },
   InputLost: {
     meaning: "Kafka had deleted records before the job read them.",
-    advice: "Repair its results, and [raise the retention](kafka.md#lost-input).",
+    advice: "Repair its results, and [raise the retention](sources-and-sinks.md#lost-input).",
   },
   PositionMoved: { meaning: "The job has applied `spec.kafka.seek`. The message has the old and the new offsets." },
   RecordsSkipped: {
@@ -303,15 +307,15 @@ export const jobEventReasons = {
   },
   DroppedAsLate: {
     meaning: "The job has dropped events as late after a Kafka record from the future.",
-    advice: "[Read them again](kafka.md#a-record-from-the-future).",
+    advice: "[Read them again](../reference/kafka.md#a-record-from-the-future).",
   },
   OutputLost: {
     meaning: "The job found that Kafka had aborted records which it will not write again.",
-    advice: "Write them again from an older snapshot, and [raise the timeout](kafka.md#transactions).",
+    advice: "Write them again from an older snapshot, and [raise the timeout](sources-and-sinks.md#transactions).",
   },
   JournalOverflowed: {
     meaning: "The job found that events had left a journal before it read them.",
-    advice: "Repair its results, and [enlarge the journal](connectors.md#event-journals).",
+    advice: "Repair its results, and [enlarge the journal](sources-and-sinks.md#event-journals).",
   },
   LateEventsDropped: {
     meaning: "After a restart, the job dropped more late events than it usually does.",
@@ -320,19 +324,21 @@ export const jobEventReasons = {
   MembersUnpatched: {
     meaning:
       "The job's keys or state are not `Serializable`, and members lack the patch that keeps such state through a restart.",
-    advice: "See [Classes of keys and state](building-jobs.md#classes-of-keys-and-state).",
+    advice: "See [Classes of keys and state](deploying-jobs.md#classes-of-keys-and-state).",
   },
   JobRestored: {
     meaning: "A restore set the job back to an earlier copy. It is upgraded if the spec differs.",
     advice:
-      "Expect the output since the backup to be repeated. [Some sources](connectors.md) skip their input instead.",
+      "Expect the output since the backup to be repeated. [Some sources](sources-and-sinks.md) skip their input instead.",
   },
   RestartRequested: { meaning: "The restart annotation has a new value, so the job is deployed again." },
   ResultsMayChange: {
     meaning: "A restart or a restore can change the results of the stage that the message names, or make it fail.",
-    advice: "Apply [the remedy](restart-warnings.md) in the message, or accept the finding.",
+    advice: "Apply [the remedy](../reference/findings.md) in the message, or accept the finding.",
   },
-  Retained: { meaning: "The JetJob was deleted, and [its state is kept](jet-jobs.md#retained-state)." },
+  Retained: {
+    meaning: "The JetJob was deleted, and [its state is kept](../reference/jetjob-rules.md#retained-state).",
+  },
   SnapshotRequestFailed: {
     meaning: "A named snapshot was not created or not deleted. The job is not affected.",
     advice: "Read `status.snapshotRequest`, remove the cause, and repeat the command.",
@@ -373,11 +379,11 @@ export const jobEventReasons = {
   Submitted: { meaning: "Hazelcast lists the new job." },
   SuspendingForcefully: {
     meaning: "The job is blocked, so it is suspended without a final snapshot.",
-    advice: "Expect [repeated work](jet-jobs.md#when-a-job-is-blocked) since the time in the message.",
+    advice: "Expect [repeated work](../reference/jetjob-rules.md#when-a-job-is-blocked) since the time in the message.",
   },
   TransactionsMayRemain: {
     meaning: "An exactly-once job with a JDBC or JMS sink stopped without a final snapshot.",
-    advice: "Look for [prepared transactions](connectors.md#prepared-transactions), which keep their locks.",
+    advice: "Look for [prepared transactions](sources-and-sinks.md#prepared-transactions), which keep their locks.",
   },
 } satisfies Record<string, Explanation>;
 

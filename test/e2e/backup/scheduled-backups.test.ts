@@ -26,7 +26,7 @@ const name = "orders";
 const address = `${name}.${namespace}.svc.cluster.local:5701`;
 const target = { namespace, version: newestEngine, clusterName: name, address, labels: client };
 const engine = { address, clusterName: name };
-const page = "docs/guide/backup-and-recovery.md";
+const page = "docs/guide/backup-and-restore.md";
 const [backUp, killAll, restore] = documentedCommands(page, "A recovery drill");
 
 let shell: DocumentationShell;

@@ -27,7 +27,7 @@ const spec = (replicas: number, more: JetClusterSpecInput = {}): JetClusterSpecI
   ...disposableSpec,
   replicas,
   version,
-  // With five members, the smaller side of a split can have two. See docs/guide/failures.md.
+  // With five members, the smaller side of a split can have two. See docs/guide/incidents.md.
   backupCount: 2,
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "400Mi" } },
   // The test lists jobs on both sides of a split from outside the pod network.

@@ -75,7 +75,7 @@ async function expectProgress(labels: readonly string[]): Promise<void> {
 }
 
 async function jobsWithPreparedTransactions(): Promise<string[]> {
-  return (await postgres.sql(documentedSql("docs/guide/connectors.md"))).match(/^[^|\n]+/gm) ?? [];
+  return (await postgres.sql(documentedSql("docs/guide/sources-and-sinks.md"))).match(/^[^|\n]+/gm) ?? [];
 }
 
 const transactionWarnings = () =>
@@ -197,7 +197,7 @@ describe("a start of the PostgreSQL example from an older state", testOptions, (
     await cluster.kubectl("patch", "jetjob", job.name, "--type=merge", "-p", '{"spec":{"deletionPolicy":"Cancel"}}');
     await job.remove();
     await expect.poll(() => postgres.sql("SELECT active FROM pg_replication_slots"), polling).toBe("f");
-    const prepared = await postgres.sql(documentedSql("docs/guide/connectors.md"));
+    const prepared = await postgres.sql(documentedSql("docs/guide/sources-and-sinks.md"));
     for (const command of prepared.match(/ROLLBACK.*/g) ?? []) await postgres.sql(command);
     await postgres.sql(documentedSql("examples/postgres/README.md"));
     await job.apply(spec("v3"));

@@ -5,7 +5,7 @@ import { eventually } from "./eventually.ts";
 import { startCluster } from "./members.ts";
 
 /**
- * Verifies the remedy in docs/guide/troubleshooting.md (JobMoving) for a job step that waits for a response that never
+ * Verifies the remedy in docs/reference/troubleshooting.md (JobMoving) for a job step that waits for a response that never
  * arrives.
  */
 const version = "5.7.0";

@@ -77,7 +77,7 @@ test.each([
   expect(headingAnchors(`docs/guide/${page}`)).toContain(anchor);
 });
 
-test.each(["docs/guide/troubleshooting.md", "docs/reference/reasons.md"])("%s lists all its sections", (page) => {
+test.each(["docs/reference/troubleshooting.md", "docs/reference/reasons.md"])("%s lists all its sections", (page) => {
   const [introduction = ""] = read(page).split("\n## ");
   const [_title, ...sections] = headingAnchors(page);
   expect(sections.filter((anchor) => !introduction.includes(`](#${anchor})`))).toEqual([]);

@@ -28,7 +28,9 @@ describe.each([
 
 test("the troubleshooting page has details only for reasons that exist", () => {
   const names = Object.keys({ ...blockReasons, ...warningReasons, ...archiveErrors, ...jobBlockReasons });
-  expect(names).toEqual(expect.arrayContaining(read("docs/guide/troubleshooting.md").match(/(?<=^### )\w+$/gm) ?? []));
+  expect(names).toEqual(
+    expect.arrayContaining(read("docs/reference/troubleshooting.md").match(/(?<=^### )\w+$/gm) ?? []),
+  );
 });
 
 describe("generating a table", () => {

@@ -74,7 +74,7 @@ const encryption = z
   })
   .describe(
     "Encrypts new archives and backups, on the volume and in the bucket. A lost key loses their data. " +
-      "See docs/guide/encrypting-copies.md.",
+      "See docs/guide/backup-and-restore.md.",
   );
 
 const archive = z

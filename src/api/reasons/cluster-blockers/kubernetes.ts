@@ -45,7 +45,7 @@ export const kubernetesReasons = {
     resolution: "NeedsUser",
     meaning:
       "A member's node has stopped reporting, or its pod has outlived its grace period. The member may still be running.",
-    advice: "Bring the node back, or [mark it out of service](failures.md#a-node-fails) if it is permanently off.",
+    advice: "Bring the node back, or [mark it out of service](incidents.md#a-node-fails) if it is permanently off.",
   },
   Paused: {
     resolution: "StatusOnly",

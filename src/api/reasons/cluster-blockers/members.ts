@@ -116,6 +116,6 @@ export const memberReasons = {
     meaning:
       "The members disagree about who is in the cluster, or [suspect each other](../reference/failure-handling.md#members-that-suspect-each-other).",
     advice:
-      "See [During a split](recovery.md#during-a-split). If only the pod that your last change replaced is isolated, revert the spec and delete that pod.",
+      "See [During a split](incidents.md#during-a-split). If only the pod that your last change replaced is isolated, revert the spec and delete that pod.",
   },
 } satisfies Record<string, BlockingProblem>;

@@ -31,8 +31,9 @@ export const savedStateReasons = {
     resolution: "NeedsUser",
     meaning: "The archive PVC is missing or is being deleted, or it has no readable copy of the newest backup.",
     advice:
-      "Back up a running cluster again. Otherwise [recreate the PVC](restoring.md#recovering-from-the-volume-alone) from its volume or a snapshot. " +
-      "If the archive is gone for good, [restore from the bucket](recovery.md#a-lost-volume), or recreate the JetCluster.",
+      "Back up a running cluster again. Otherwise [recreate the PVC](../reference/backup-rules.md#recovering-from-the-volume-alone) from its volume " +
+      "or a snapshot. " +
+      "If the archive is gone for good, [restore from the bucket](incidents.md#a-lost-volume), or recreate the JetCluster.",
   },
   Archiving: {
     resolution: "Transient",
@@ -137,12 +138,12 @@ export const savedStateReasons = {
       "All members were replaced without a stop, or the previous JetCluster of this name was deleted unsaved. The " +
       "operator changes nothing until you decide. With `spec.backup.autoRestore`, the message says why it did not " +
       "restore.",
-    advice: "[Restore a backup or acknowledge the loss](recovery.md#all-members-were-lost).",
+    advice: "[Restore a backup or acknowledge the loss](incidents.md#all-members-were-lost).",
   },
   StatePartlyLost: {
     resolution: "NeedsUser",
     meaning:
-      "Some jobs or data are lost, or may be, for example [after a split](recovery.md#after-a-split). The cluster keeps running.",
+      "Some jobs or data are lost, or may be, for example [after a split](incidents.md#after-a-split). The cluster keeps running.",
     advice: "Restore a backup or acknowledge the loss. See [StatePartlyLost](#statepartlylost).",
   },
   TooFewForJobs: {

@@ -27,7 +27,7 @@ export function connectorWarning(observation: JobObservation, effect: JobEffect)
     return undefined;
   const message =
     `job ${job.id} has a JDBC or JMS sink and stopped without a final snapshot, so it may have left prepared XA transactions that hold locks; ` +
-    'unless this job is resumed, resolve them as "Prepared transactions" in docs/guide/connectors.md describes';
+    'unless this job is resumed, resolve them as "Prepared transactions" in docs/guide/sources-and-sinks.md describes';
   return { ...warning("TransactionsMayRemain"), message };
 }
 

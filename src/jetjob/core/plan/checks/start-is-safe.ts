@@ -102,7 +102,7 @@ type Findings = Partial<Record<StartFindingKind, { readonly effect: string; read
 const unchecked: Findings = {
   UncheckedStart: {
     effect: "stands for a program that could not be inspected",
-    remedy: "check the program yourself for the other findings of this start, in docs/guide/restart-warnings.md",
+    remedy: "check the program yourself for the other findings of this start, in docs/reference/findings.md",
   },
 };
 

@@ -123,6 +123,6 @@ test("other starts need no current agent", () => {
 });
 
 test("the manual explains each finding of a start", () => {
-  const manual = readFileSync(new URL("../../../../../docs/guide/restart-warnings.md", import.meta.url), "utf8");
+  const manual = readFileSync(new URL("../../../../../docs/reference/findings.md", import.meta.url), "utf8");
   expect(startFindingKinds.filter((kind) => !manual.includes(`| \`${kind}\` |`))).toEqual([]);
 });

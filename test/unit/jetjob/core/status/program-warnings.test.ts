@@ -108,7 +108,7 @@ describe("restart risks", () => {
   });
 
   test("are each explained in the manual", () => {
-    const manual = readFileSync(new URL("../../../../../docs/guide/restart-warnings.md", import.meta.url), "utf8");
+    const manual = readFileSync(new URL("../../../../../docs/reference/findings.md", import.meta.url), "utf8");
     for (const kind of findingKinds.filter((each) => each !== "PlainPassword")) {
       const harm = kind === "KafkaStartsAtLatest" ? "Possible" : findingTexts[kind]("subject").harm;
       expect(manual).toContain(`| \`${kind}\` | ${harm === "Possible" ? "Warning" : "Held"}`);
