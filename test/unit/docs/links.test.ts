@@ -1,7 +1,15 @@
 import { existsSync, statSync } from "node:fs";
 import { dirname, join, normalize } from "node:path";
 import { describe, expect, test } from "vitest";
-import { contributorPages, exampleManifests, read, repositoryRoot, userPages } from "./pages.ts";
+import {
+  contributorPages,
+  designPages,
+  exampleManifests,
+  headingAnchors,
+  read,
+  repositoryRoot,
+  userPages,
+} from "./pages.ts";
 
 interface Link {
   readonly file: string;
@@ -20,21 +28,10 @@ function relativeLinks(page: string): Link[] {
     });
 }
 
-/** Returns the anchors that GitHub generates for the headings of a page. */
-function headingAnchors(page: string): string[] {
-  const text = read(page).replaceAll(/```[\s\S]*?```/g, "");
-  return [...text.matchAll(/^#+ (.+)$/gm)].map((match) =>
-    (match[1] ?? "")
-      .toLowerCase()
-      .replaceAll(/[^\p{L}\p{N} _-]/gu, "")
-      .replaceAll(" ", "-"),
-  );
-}
-
-const examplePages = ["examples/README.md", "examples/environments/README.md"];
+const otherPages = ["CHANGELOG.md", "SECURITY.md", "examples/README.md", "examples/environments/README.md"];
 
 describe("every link resolves", () => {
-  test.each([...userPages, ...contributorPages, "SECURITY.md", ...examplePages])("in %s", (page) => {
+  test.each([...userPages, ...contributorPages, ...designPages, ...otherPages])("in %s", (page) => {
     const broken = relativeLinks(page).filter(
       ({ file, anchor }) =>
         !existsSync(join(repositoryRoot, file)) ||
@@ -64,6 +61,12 @@ test("docs/README.md links to every page", () => {
   const start = "docs/README.md";
   const linked = relativeLinks(start).map(({ file }) => file);
   expect(userPages.filter((page) => page !== start && !linked.includes(page))).toEqual([]);
+});
+
+test("the index of the design pages links to each of them", () => {
+  const start = "docs/design/README.md";
+  const linked = relativeLinks(start).map(({ file }) => file);
+  expect(designPages.filter((page) => page !== start && !linked.includes(page))).toEqual([]);
 });
 
 // Messages and CRDs name these pages and sections.

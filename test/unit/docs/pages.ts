@@ -18,7 +18,20 @@ export const userPages: readonly string[] = [
 
 export const contributorPages: readonly string[] = ["CONTRIBUTING.md", ...pagesIn("docs/contributing")];
 
+export const designPages: readonly string[] = pagesIn("docs/design");
+
 export const read = (page: string) => readFileSync(join(repositoryRoot, page), "utf8");
+
+/** Returns the anchors that GitHub generates for the headings of a page. */
+export function headingAnchors(page: string): string[] {
+  const text = read(page).replaceAll(/```[\s\S]*?```/g, "");
+  return [...text.matchAll(/^#+ (.+)$/gm)].map((match) =>
+    (match[1] ?? "")
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N} _-]/gu, "")
+      .replaceAll(" ", "-"),
+  );
+}
 
 /** A fenced code block in a page. */
 export interface CodeBlock {
