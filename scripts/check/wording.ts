@@ -5,7 +5,7 @@ import { findRejectedPhrases } from "./glossary.ts";
 const checkedFiles = [
   "{src,scripts,test}/**/*.{ts,tsx,mjs,java}",
   "{charts,examples}/**/*.{yaml,tpl,txt}",
-  "docs/{guide,reference,contributing}/*.md",
+  "docs/{guide,reference,design,contributing}/*.md",
   "*.{md,ts}",
 ];
 
