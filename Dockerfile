@@ -17,6 +17,6 @@ WORKDIR /app
 COPY --from=build /src/dist ./
 # A number, so that runAsNonRoot can judge it. Nothing is written: the root file system may be read-only.
 USER 65532:65532
-# What these flags give is in docs/decisions/0012-memory-of-the-operator.md.
+# What these flags give is in docs/design/connections.md#operator-memory.
 ENTRYPOINT ["node", "--max-semi-space-size=4", "--initial-old-space-size=32", "--heap-growing-percent=15", \
   "--no-memory-reducer", "--no-parallel-scavenge", "--no-opt", "--no-maglev-inlining", "--max-lazy", "/app/main.mjs"]

@@ -1,4 +1,4 @@
-/** What both planners know about jobs that cannot take a final snapshot (decision 0075). */
+/** What both planners know about jobs that cannot take a final snapshot (docs/design/jet-jobs.md#blocked-jobs). */
 
 /**
  * A `Late` job should have completed a snapshot by now, but may only be slow. A `Blocked` job has also stored no

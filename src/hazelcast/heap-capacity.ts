@@ -1,4 +1,4 @@
-/** How much of a member's heap can hold data. docs/decisions/0069-memory-check.md has the reasons. */
+/** How much of a member's heap can hold data. docs/design/scaling.md#memory-check has the reasons. */
 
 /** The share of a heap that a change may fill. Partition migrations and the garbage collector need the rest. */
 export const maxHeapShare = 0.75;

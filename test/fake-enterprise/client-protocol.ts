@@ -61,7 +61,7 @@ const jobHandler =
     reply(requireJob(member, request), member);
 
 /**
- * Handlers by message type. See docs/decisions/0010 and src/engine/protocol/messages/cluster-and-jobs.ts for the
+ * Handlers by message type. See docs/design/connections.md#engine-protocol and src/engine/protocol/messages/cluster-and-jobs.ts for the
  * message layouts.
  */
 const handlers: ReadonlyMap<number, Handler> = new Map<number, Handler>([

@@ -25,7 +25,7 @@ export const heapPercent = 75;
 
 /**
  * A key adds at most one chunk to a snapshot, however large its state is. With fewer than 400 chunks per member, the
- * engine loses no entries and the operator does not have to check for that (decision 0013).
+ * engine loses no entries and the operator does not have to check for that (docs/design/results.md#snapshot-check).
  */
 const keysPerMember = 300;
 /** The sample job accepts at most 10 MB for each key. */

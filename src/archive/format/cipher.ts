@@ -1,4 +1,4 @@
-/** Encrypts the blocks of map files and the content of manifests. See docs/decisions/0166-encrypt-copies.md. */
+/** Encrypts the blocks of map files and the content of manifests. See docs/design/archives.md#encryption. */
 
 import { createCipheriv, createDecipheriv } from "node:crypto";
 

@@ -1,7 +1,7 @@
 import { constants, zstdCompressSync, zstdDecompressSync } from "node:zlib";
 import { releaseMemory } from "../../engine/free-buffer-memory.ts";
 
-/** The zstd levels to try, fastest first. docs/decisions/0020 compares the other levels. */
+/** The zstd levels to try, fastest first. docs/design/archives.md#format compares the other levels. */
 const levels = [-50, -5, 1] as const;
 /** A slower level doubles the work, so it must reduce the size by a fifth to be chosen. */
 const requiredSizeRatio = 0.8;

@@ -23,7 +23,7 @@ export interface KnownFile {
 
 /**
  * Computes the SHA-256 of each file only once, when it is written or first read. Later reads in the same process are
- * compared by a message authentication code, which takes less than a tenth of the time (docs/decisions/0020). The key
+ * compared by a message authentication code, which takes less than a tenth of the time (docs/design/archives.md#format). The key
  * is new for each file and never leaves the process, so a file that was replaced on the volume cannot match.
  */
 export class FileDigests {

@@ -14,7 +14,7 @@ import { DamagedFileError, UnknownFormatError, WrongFileError } from "./errors.t
  * footer(32)
  * An encrypted file has version 2, and no map name in its header. The payload of each of its blocks is encrypted after the
  * compression, and ends with an authentication tag(16). The tag replaces the payload's CRC-32, which is 0.
- * See docs/decisions/0020-archive-format.md for the rationale.
+ * See docs/design/archives.md#format for the rationale.
  */
 const versions = { plain: 1, encrypted: 2 };
 

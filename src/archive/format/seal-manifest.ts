@@ -1,7 +1,7 @@
 /**
  * The manifest of an encrypted copy is stored as an outline. The outline has the times, counts and file digests that listing,
  * pruning and transfers need, but no name, schema or configuration. Its field `sealed` holds the whole manifest in encrypted
- * form, including the key of each file. See docs/decisions/0166-encrypt-copies.md.
+ * form, including the key of each file. See docs/design/archives.md#encryption.
  */
 
 import { hkdfSync, randomBytes } from "node:crypto";

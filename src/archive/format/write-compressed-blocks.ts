@@ -32,7 +32,7 @@ export interface BlockFileOptions {
 
 /**
  * With these defaults, the writer waits for each full block. Eight concurrent files already keep a disk busy, and each
- * additional pending block per file would cost another eight megabytes (docs/decisions/0021).
+ * additional pending block per file would cost another eight megabytes (docs/design/archives.md#copying).
  */
 const defaults = { blockBytes: 1024 * 1024, maxPendingBytes: 1024 * 1024 };
 /**

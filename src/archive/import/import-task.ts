@@ -1,4 +1,4 @@
-/** Implements the task `import`. See docs/decisions/0171-start-from-a-copy.md. */
+/** Implements the task `import`. See docs/design/jet-jobs.md#imports. */
 
 import { unchangedExitCode } from "../../api/archive/restored-part.ts";
 import type { Task } from "../../api/archive/task.ts";

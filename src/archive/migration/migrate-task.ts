@@ -36,7 +36,7 @@ export type MigrateResult = ArchiveJobResult & { readonly migration: MigrationRe
 
 /**
  * Makes an ordinary backup of a cluster that the operator does not manage, and only reads from that cluster
- * (docs/decisions/0090-copy-an-unmanaged-cluster.md).
+ * (docs/design/backups.md#migration).
  * @throws the same errors as `runBackupTask`
  */
 export async function runMigrateTask(task: Task<"migrate">, context: MigrateContext): Promise<MigrateResult> {

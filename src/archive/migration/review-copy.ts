@@ -58,7 +58,7 @@ async function listJetState({ maps, source, jobs }: SourceCopy): Promise<Omitted
   return hasCatalog ? [...omitted, { kind: "SQL catalog", name: sqlCatalog, reason }] : omitted;
 }
 
-/** The engine's writer drops entries only when a buffer of this size is full (docs/decisions/0082). */
+/** The engine's writer drops entries only when a buffer of this size is full (docs/design/results.md#snapshot-patch). */
 const snapshotBufferBytes = 128 * 1024;
 
 /** The elements of a member's XML that decide how its keys and values are read, if they differ from the defaults. */

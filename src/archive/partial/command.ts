@@ -1,4 +1,4 @@
-/** Implements the tasks `contents` and `restore-one`. See docs/decisions/0091-restore-one-map-or-job.md. */
+/** Implements the tasks `contents` and `restore-one`. See docs/design/backups.md#partial-restores. */
 
 import { unchangedExitCode } from "../../api/archive/restored-part.ts";
 import type { TaskResult } from "../../api/archive/result.ts";

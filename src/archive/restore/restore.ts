@@ -72,7 +72,7 @@ export interface Restored {
  * Restores an archive into a cluster that has no jobs, or only suspended jobs from this archive. It can be repeated
  * after a failure at any point, even with different members. It starts no jobs: the caller resumes those that were
  * running, and only after the promise has resolved. The order of the steps is the only safe one, as
- * docs/decisions/0065-restore-order.md explains.
+ * docs/design/stop-and-start.md#restore-order explains.
  * @throws ArchiveRefusedError, ClusterNotWholeError, EngineError, MalformedError, NoAnswerError, ArchiveError
  */
 export async function restoreCluster(request: RestoreRequest, generation: VerifiedGeneration): Promise<Restored> {

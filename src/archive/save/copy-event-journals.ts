@@ -1,6 +1,6 @@
 /**
  * Copies the event journals of maps with their sequence numbers, because a job's snapshot has only its positions in
- * them (docs/decisions/0086-archive-event-journals.md).
+ * them (docs/design/archives.md#event-journals).
  */
 
 import type { ClusterMaps, OwnedEntries } from "../../engine/maps/client.ts";

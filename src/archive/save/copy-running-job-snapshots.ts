@@ -19,7 +19,7 @@ import { snapshotIdentity } from "./save-stuck-jobs.ts";
 
 /**
  * Copies jobs while they run. The copy of a job's last snapshot is complete if the job's execution record still names
- * the same snapshot afterwards (docs/decisions/0045-back-up-a-running-cluster.md).
+ * the same snapshot afterwards (docs/design/backups.md#live-copies).
  */
 
 /** A copied job with everything that it needs to resume. */

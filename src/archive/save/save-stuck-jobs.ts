@@ -13,7 +13,7 @@ import { fetchExecutionRecords, type SavedJob } from "./read-jobs-and-verify-cop
 /**
  * A stuck job (`busy` in arguments and fields) could not be suspended, because one of its processors blocks or because
  * it cannot start. It is saved as of its last completed snapshot. That snapshot does not change until the next one
- * completes, because the engine alternates between two snapshot maps (docs/decisions/0042-save-despite-stuck-jobs.md).
+ * completes, because the engine alternates between two snapshot maps (docs/design/stop-and-start.md#stuck-jobs).
  */
 
 /**

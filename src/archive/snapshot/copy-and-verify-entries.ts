@@ -1,7 +1,7 @@
 /**
  * Copies the entries of a snapshot from one map to another, and checks that the copy is complete. The checks find
  * entries that are missing from the snapshot's map. They cannot find state that the engine lost while it took the
- * snapshot, because its own counts leave that state out too (docs/decisions/0013-snapshot-completeness.md).
+ * snapshot, because its own counts leave that state out too (docs/design/results.md#snapshot-check).
  */
 
 import { readSnapshotSummary } from "../../engine/jobs/job-config-and-record-codec.ts";

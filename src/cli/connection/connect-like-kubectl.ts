@@ -1,4 +1,4 @@
-/** Connects to the API server with kubectl's rules. Decision 0080 explains why this does not use `kubectl proxy`. */
+/** Connects to the API server with kubectl's rules. docs/design/connections.md#plugin explains why this does not use `kubectl proxy`. */
 
 import type { Agent } from "node:http";
 import type { RequestOptions } from "node:https";

@@ -1,7 +1,7 @@
 /**
  * Stores the jars of `kubectl jet submit` in the cluster, where `StoredJar.java` reads them. A jar is split into parts with
  * the keys `JETJOB/SHA256/INDEX/COUNT`. They share the map of the stamps, which every release carries through a stop, a
- * backup and an engine upgrade. docs/decisions/0078-store-jars-in-the-cluster.md has the reasons.
+ * backup and an engine upgrade. docs/design/jet-jobs.md#uploaded-jars has the reasons.
  */
 
 import type { ProtocolSession } from "../protocol/authenticated-session.ts";

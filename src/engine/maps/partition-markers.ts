@@ -1,6 +1,6 @@
 /**
  * Writes and counts one marker entry in each partition. The engine replaces a lost partition with an empty one and
- * keeps no record of that, so a missing marker is the lasting evidence (docs/decisions/0070-partition-markers.md).
+ * keeps no record of that, so a missing marker is the lasting evidence (docs/design/failures.md#markers).
  * No request creates a proxy, so clients and archives do not find the markers when they list the cluster's objects.
  */
 

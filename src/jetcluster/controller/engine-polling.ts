@@ -124,7 +124,7 @@ export function resetEnginePolling(state: EnginePollingState): void {
 
 /**
  * All resumes share one more key. Jobs that the planner resumes separately must not start at the same moment, because
- * they would then take all their periodic snapshots together (decision 0013).
+ * they would then take all their periodic snapshots together (docs/design/results.md#snapshot-check).
  */
 function spacingKeys(effect: Effect): string[] {
   return effect.kind === "ResumeJob" ? [effect.kind, ...commandKeys(effect)] : commandKeys(effect);

@@ -33,7 +33,7 @@ const spec = (replicas: number) => ({
   version,
   backupCount: 0,
   // Emulate an unpatched member on a node with two processors. With more threads in the common pool, the engine lost
-  // nothing (docs/decisions/0013).
+  // nothing (docs/design/results.md#snapshot-check).
   jvm: {
     heapPercent: 75,
     options: ["-Djava.util.concurrent.ForkJoinPool.common.parallelism=1", "-Djetoperator.patchSnapshots=false"],

@@ -16,7 +16,7 @@ import { sampleClasses } from "./sample-classes.ts";
 
 /**
  * A step of one job waits for a response that never arrives, so the job's final snapshot never completes and the
- * cluster never becomes PASSIVE. The test saves the cluster as the operator does (see docs/decisions/0042), and
+ * cluster never becomes PASSIVE. The test saves the cluster as the operator does (see docs/design/stop-and-start.md#stuck-jobs), and
  * test/e2e/archive/stuck-job.test.ts covers the whole procedure. The cluster also holds one of every kind of data structure.
  */
 const options = { version: "5.7.0", size: 1, partitions: 31, heap: "320m" };

@@ -1,4 +1,4 @@
-/** Hazelcast 5.7.0 forgets the master if a member's join timeout ends while it joins (docs/decisions/0003-join.md). */
+/** Hazelcast 5.7.0 forgets the master if a member's join timeout ends while it joins (docs/design/members.md#discovery). */
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

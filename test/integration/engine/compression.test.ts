@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { run } from "../../cluster/run.ts";
 import { engineClassPath } from "./members.ts";
 
-/** Shows why the operator refuses to change `enable-compression` while the cluster has state (docs/decisions/0004). */
+/** Shows why the operator refuses to change `enable-compression` while the cluster has state (docs/design/members.md#configuration-keys). */
 test.each(["5.7.0", "4.5.4"])(
   "%s members cannot read data that was written with the opposite compression setting",
   async (version) => {

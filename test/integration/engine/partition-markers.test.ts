@@ -1,4 +1,4 @@
-/** Compares the two kinds of evidence in docs/decisions/0070-partition-markers.md with the entries that are lost. */
+/** Compares the two kinds of evidence in docs/design/failures.md#markers with the entries that are lost. */
 
 import { setTimeout as delay } from "node:timers/promises";
 import { expect, test } from "vitest";

@@ -9,7 +9,7 @@ import { clusterName, enginesToTest, startCluster, type TestMember } from "./mem
 
 /**
  * Shows why an aborted stop takes the cluster through NO_MIGRATION before it resumes the jobs
- * (docs/decisions/0040-refused-passive.md).
+ * (docs/design/stop-and-start.md#aborted-stops).
  */
 const addresses = podOrLoopbackAddresses();
 const jobs = createEngineJobs({ addresses });

@@ -7,7 +7,7 @@ import { eventually } from "../engine/eventually.ts";
 
 /**
  * Checks that the processes and files of the fake members behave as the engine's documentation describes persistence
- * (docs/decisions/0018).
+ * (docs/design/testing.md#fake-enterprise-member).
  */
 const clusterName = "orders";
 const allOrdinals = [0, 1, 2];

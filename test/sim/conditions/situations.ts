@@ -31,7 +31,7 @@ const situations: readonly Situation[] = [
     strike: submit("forgetful", { protected: true, guaranteed: false }).act,
   },
   // If a job is suspended before the operator has seen it run, the operator cannot know who suspended it
-  // (docs/decisions/0015-who-suspended-a-job.md).
+  // (docs/design/failures.md#who-suspended-a-job).
   {
     name: "a job without auto-scaling is submitted",
     strike: submitWithoutAutoScaling,

@@ -367,7 +367,7 @@ export class Engine {
         return this.#join(member, awaiting);
       }
       // The real engine also admits a member that has the address of a missing one. The container's command prevents
-      // that (docs/decisions/0030-crash-while-passive.md).
+      // that (docs/design/stop-and-start.md#crash-while-passive).
       const found = this.subclusters.filter((i) => !isClosedToNewMembers(i) && this.#reaches(member, currentMaster(i)));
       if (found.length > 0) return this.#join(member, this.random.pick(found));
       if (!first && this.#mayFound(member)) return this.#found(member);

@@ -54,7 +54,7 @@ export interface Member {
   believedSafe: boolean;
   /**
    * The effect of a failed change to PASSIVE on a master. Until the cluster state changes, the master starts no job or,
-   * if it became master during the change, knows of no job (docs/decisions/0040-refused-passive.md).
+   * if it became master during the change, knows of no job (docs/design/stop-and-start.md#aborted-stops).
    */
   barred?: "StartsNone" | "KnowsNone" | undefined;
   /** Notifies the kubelet, once, that the container has exited. */

@@ -46,7 +46,7 @@ export function restartWithNewVersion(baseline: Baseline, members: readonly Memb
 
 /**
  * Suspends all jobs at once. That is safe, because their snapshots together stay far below the size at which the
- * engine loses entries (decision 0013).
+ * engine loses entries (docs/design/results.md#snapshot-check).
  */
 async function stop(baseline: Baseline, members: readonly Member[]): Promise<ArchiveResult> {
   const { engine, signal } = baseline;

@@ -11,7 +11,7 @@ import java.net.SocketTimeoutException;
 
 /**
  * Removes a member as soon as its process has ended. This keeps an idle connection to each member, which the kernel
- * closes in the orderly way when the process ends. A firewall can only reset a connection (docs/decisions/0116).
+ * closes in the orderly way when the process ends. A firewall can only reset a connection (docs/design/failures.md#resets).
  */
 public final class EndedProcesses extends MemberWatcher {
     /** The NetworkPolicy admits this port for pings, and no member listens on it. */

@@ -34,7 +34,7 @@ import java.util.concurrent.TimeUnit;
 /**
  * The engine drops requests and responses while it has no connection to a member, and then waits two minutes for them.
  * A job stands still meanwhile, and the timeout makes it fail. This ends those waits after a reconnection. A single
- * write fails instead of being repeated, because it may have been applied (docs/decisions/0116).
+ * write fails instead of being repeated, because it may have been applied (docs/design/failures.md#resets).
  */
 public final class LostOperations implements ConnectionListener<ServerConnection> {
     /** The engine keeps trying to send a packet for 1.5 s, so a recent one can still be answered. */

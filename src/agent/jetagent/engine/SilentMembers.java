@@ -16,7 +16,7 @@ import jetagent.common.Fields;
 /**
  * TCP doubles its delay after each retransmission, so a connection can stay silent for twice as long as the network was
  * down, and the engine then removes a member that is reachable again. This gives a silent member one more heartbeat
- * timeout if it answers on a new connection (docs/decisions/0116).
+ * timeout if it answers on a new connection (docs/design/failures.md#resets).
  */
 public final class SilentMembers extends MemberWatcher {
     private static final long POLL_MILLIS = 500;

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * Finds the partitions that no longer have a job's next record, moves the job to their oldest one, and reports the gap. The
- * client would silently continue at the end, or at the old offset of a new topic (docs/decisions/0132-kafka-gaps.md).
+ * client would silently continue at the end, or at the old offset of a new topic (docs/design/kafka.md#gaps).
  */
 final class KafkaGaps {
     private final KafkaSource source;

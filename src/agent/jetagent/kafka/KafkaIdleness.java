@@ -16,7 +16,7 @@ import jetagent.common.Reflection;
 /**
  * Decides when a Kafka partition is idle, so that windows stop waiting for it. The engine asks only for a time without events,
  * which also passes during a slow restore, in a backlog and behind an open transaction. Here the source must also have read
- * all that the partition held after that time (docs/decisions/0134-kafka-committed-and-idle.md).
+ * all that the partition held after that time (docs/design/kafka.md#idle-partitions).
  *
  * <p>It need not reach the current end, because a busy partition whose records are all filtered out must become idle too.
  */

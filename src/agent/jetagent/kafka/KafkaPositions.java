@@ -20,7 +20,7 @@ import jetagent.patching.JobNotes;
 
 /**
  * Keeps the position of each Kafka partition from which the job has no record yet. The engine saves none, so each restart
- * would ask Kafka again where to begin, and skip what has arrived (docs/decisions/0130-kafka-positions.md).
+ * would ask Kafka again where to begin, and skip what has arrived (docs/design/kafka.md#positions).
  */
 final class KafkaPositions {
     static final String PARTITION_COUNTS = "partitionCounts";

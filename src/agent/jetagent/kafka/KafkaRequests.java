@@ -15,7 +15,7 @@ import jetagent.patching.JobNotes;
 
 /**
  * What a JetJob's {@code spec.kafka} asks of one execution. The operator puts it into the JetJob's stamp, and binds a seek to
- * one snapshot of one job, so that only a start from that snapshot applies it (docs/decisions/0133-kafka-seek.md).
+ * one snapshot of one job, so that only a start from that snapshot applies it (docs/design/kafka.md#seeks).
  */
 public final class KafkaRequests {
     static final KafkaRequests NONE = new KafkaRequests(Json.object(), null, null);

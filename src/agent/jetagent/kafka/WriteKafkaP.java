@@ -17,7 +17,7 @@ import jetagent.patching.ProcessorPatch;
 
 /**
  * Keeps Kafka from aborting the transactions of an exactly-once sink, and reports those that it has aborted anyway. The
- * engine only logs that, and continues without their records (docs/decisions/0131-kafka-transactions.md).
+ * engine only logs that, and continues without their records (docs/design/kafka.md#transactions).
  */
 final class WriteKafkaP extends ProcessorPatch {
     /** By default, brokers look for expired transactions this often. */

@@ -15,7 +15,7 @@ import jetagent.engine.MemberInternals;
 
 /**
  * After a member has gone, the master tries every two seconds to restart its jobs. This makes the next attempt as soon
- * as the cluster is safe. The attempt is the engine's own, with all of its checks (docs/decisions/0088).
+ * as the cluster is safe. The attempt is the engine's own, with all of its checks (docs/design/scaling.md#prompt-restarts).
  */
 public final class PromptRestart extends MembershipAdapter {
     private static final long POLL_MILLIS = 50;

@@ -18,7 +18,7 @@ import jetagent.patching.JobNotes;
 /**
  * Keeps the copy of a job from committing the transactions of its original. A sink commits the transactions in the snapshot
  * that it starts from. The original reuses their IDs, so the copy would publish output that the original may still take back
- * (docs/decisions/0172-detached-starts-and-replays.md).
+ * (docs/design/kafka.md#detached-starts).
  */
 final class DetachedStart {
     /** The same as in src/hazelcast/detached-snapshots.ts. */

@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import jetagent.common.Duty;
 import jetagent.patching.ClassPatch;
 
-/** Makes Hazelcast deserialize into the classes of the job that reads the data (docs/decisions/0085-classes-per-job.md). */
+/** Makes Hazelcast deserialize into the classes of the job that reads the data (docs/design/results.md#job-classes). */
 public final class JobClassesPatch {
     private static final String COMPACT = "com.hazelcast.internal.serialization.impl.compact.";
     private static final String INSTANCE_CREATION = "com.hazelcast.internal.nio.InstanceCreationUtil";

@@ -13,7 +13,7 @@ import jetagent.common.PrivateField;
 import jetagent.kafka.KafkaPatches;
 import jetagent.patching.ClassPatch;
 
-/** Wraps the engine's processors whose results can be wrong (docs/decisions/0093-wrap-processors.md). */
+/** Wraps the engine's processors whose results can be wrong (docs/design/results.md#processors). */
 public final class ProcessorPatches {
     private static volatile boolean isInstalled;
 

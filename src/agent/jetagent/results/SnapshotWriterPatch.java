@@ -8,7 +8,7 @@ import jetagent.common.Duty;
 import jetagent.common.EngineVersion;
 import jetagent.patching.ClassPatch;
 
-/** Makes Hazelcast create a {@link QueueingSnapshotWriter} in place of its own writer (docs/decisions/0082-patch-snapshot-writer.md). */
+/** Makes Hazelcast create a {@link QueueingSnapshotWriter} in place of its own writer (docs/design/results.md#snapshot-patch). */
 public final class SnapshotWriterPatch {
     static final String EXECUTION_PLAN = "com.hazelcast.jet.impl.execution.init.ExecutionPlan";
 

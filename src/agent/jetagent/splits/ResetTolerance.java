@@ -8,7 +8,7 @@ import jetagent.engine.LostOperations;
 
 /**
  * By default, the engine removes a member after half a second of connection errors, so a firewall that briefly rejects
- * connections splits the cluster. This leaves such a member to the heartbeat timeout (docs/decisions/0116).
+ * connections splits the cluster. This leaves such a member to the heartbeat timeout (docs/design/failures.md#resets).
  */
 public final class ResetTolerance {
     private static final String MAX_FAULTS = "hazelcast.connection.monitor.max.faults";

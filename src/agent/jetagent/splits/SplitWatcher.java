@@ -20,7 +20,7 @@ import jetagent.engine.Suspicions;
 
 /**
  * Reports what the engine's health does not show: a running merge, the last split, and the members that this one
- * suspects. The report is a system property, because a metric would be seconds old (docs/decisions/0092).
+ * suspects. The report is a system property, because a metric would be seconds old (docs/design/failures.md#splits).
  */
 public final class SplitWatcher extends MembershipAdapter implements LifecycleListener {
     private static final String PROPERTY = "jetoperator.splitReport";

@@ -27,7 +27,7 @@ export function desiredStatefulSet(context: DesiredContext): V1StatefulSet {
  * Computes the patch that reverts manual changes to the StatefulSet, except for replicas and ledger, which the planner
  * owns. The patch is safe at any time, because it does not affect pods. A template written by another operator version
  * is unknown here and is left alone until it is replaced as a whole (see
- * docs/decisions/0002-statefulset-json-patch.md).
+ * docs/design/controller.md#statefulset-patches).
  * @param desired see `desiredStatefulSet`.
  * @returns undefined if there is no drift. API server defaults do not count as drift.
  */

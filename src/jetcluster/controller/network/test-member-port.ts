@@ -1,6 +1,6 @@
 /**
  * Tests in the background whether a member's metrics port answers the operator, which the cluster's NetworkPolicy does
- * not admit there (docs/decisions/0127).
+ * not admit there (docs/design/tls.md#network-test).
  */
 
 import { findCondition } from "../../../api/common/condition-and-blocker-entries.ts";

@@ -21,7 +21,7 @@ import { type BackgroundWork, beginBackgroundWork, type WorkOwner } from "./back
 /**
  * Checks in the background whether the large snapshots of running jobs are complete. A reconcile reads the latest
  * results and starts the checks that are due. Most jobs have small snapshots, which need no check (see
- * docs/decisions/0013-snapshot-completeness.md).
+ * docs/design/results.md#snapshot-check).
  */
 export interface SnapshotSource {
   /** Returns the current result for each job without waiting. `jobs` must list all of the cluster's jobs. */

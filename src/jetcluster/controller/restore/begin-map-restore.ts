@@ -1,4 +1,4 @@
-/** Lets the restore of one map begin once the ledger has it (docs/decisions/0091). */
+/** Lets the restore of one map begin once the ledger has it (docs/design/backups.md#partial-restores). */
 
 import { beginRequestPath } from "../../../api/jetcluster/archive-pod-requests.ts";
 import type { PartialRestoreFacts } from "../../core/model/archive/archive-pvc-and-job-types.ts";

@@ -1,4 +1,4 @@
-/** Lets a restore begin whose pod was started beside the members (docs/decisions/0081). */
+/** Lets a restore begin whose pod was started beside the members (docs/design/stop-and-start.md#standby-pods). */
 
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { podAddressPolicy } from "../../../engine/allowed-address-policy.ts";

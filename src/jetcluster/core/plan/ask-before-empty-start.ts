@@ -1,6 +1,6 @@
 /**
  * A new JetCluster whose prefix has copies is either a recovery that lacks `spec.restoreFrom`, or a fresh start. Only the user
- * knows, and an empty cluster's first backup would become the one that a recovery returns (docs/decisions/0140).
+ * knows, and an empty cluster's first backup would become the one that a recovery returns (docs/design/backups.md#empty-starts).
  */
 
 import { suggestedRemedy } from "../../../api/common/obstacle.ts";

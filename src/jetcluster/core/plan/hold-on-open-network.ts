@@ -1,5 +1,5 @@
 /**
- * Keeps a new cluster without TLS from getting data or jobs on a network that ignores its NetworkPolicy (docs/decisions/0127).
+ * Keeps a new cluster without TLS from getting data or jobs on a network that ignores its NetworkPolicy (docs/design/tls.md#network-test).
  * The hold is an ordinary stop, after which the start waits.
  */
 

@@ -1,6 +1,6 @@
 /**
  * Carries out `spec.kafka`. The ledger's copy reaches the agent in the stamp, which is written before each start of the job.
- * A seek is bound to the snapshot of the suspended job, so that it applies exactly once (docs/decisions/0133-kafka-seek.md).
+ * A seek is bound to the snapshot of the suspended job, so that it applies exactly once (docs/design/kafka.md#seeks).
  */
 
 import type { Seek, SkippedRange } from "../../../api/jetjob/kafka.ts";

@@ -1,5 +1,5 @@
 /**
- * Suspends or cancels a job, whether or not it can take a final snapshot (decision 0075). A blocked job is suspended at
+ * Suspends or cancels a job, whether or not it can take a final snapshot (docs/design/jet-jobs.md#blocked-jobs). A blocked job is suspended at
  * its last snapshot, as a failure would do.
  */
 

@@ -60,7 +60,7 @@ export function testKilledMember(story: Story): void {
     const counted = (count: number) =>
       waitForCount(story.reader, { count, keys, map: "fixed", timeoutMillis: 300_000 });
     // The job counts 100 numbers per second and takes a snapshot every 20 s. Wait until the last snapshot is so old
-    // that only a member loss can explain the suspension (docs/decisions/0015).
+    // that only a member loss can explain the suspension (docs/design/failures.md#who-suspended-a-job).
     const before = await counted(3_100);
     await killMember(cluster, (await cluster.pods())[1]!.metadata.name);
     const waits = (now: JetCluster) => now.status?.jobs?.find(({ name }) => name === "fixed")?.status === "SUSPENDED";

@@ -74,7 +74,7 @@ const lowCpuJvmOptions = ["-XX:TieredStopAtLevel=1", "-Djava.util.concurrent.For
  * Adds settings that reduce the engine's CPU usage. With a small job on two processors, members spend two thirds of
  * their CPU time on compiling code that runs for only a few minutes, polling for work 2,000 times a second, and
  * starting a thread for each response. Three members use 8.4 s of CPU in 10 s by default, and 3.2 s with these settings
- * (docs/decisions/0031).
+ * (docs/design/members.md#common-pool).
  */
 export function withLowCpuSettings(spec: JetClusterSpecInput): JetClusterSpecInput {
   const { jvm, config } = spec;

@@ -1,6 +1,6 @@
 /**
  * Measures, for each join configuration, how often members that start together form more than one cluster. It produces
- * the numbers in docs/decisions/0003 and prints one JSON line for each start.
+ * the numbers in docs/design/members.md#discovery and prints one JSON line for each start.
  * Run `node test/e2e/support/members/join-measurement.ts IMAGE SIZES STARTS [VARIANTS]` against a running test cluster, for example
  * with `docker.io/hazelcast/hazelcast:5.7.0 3,5 8`.
  */

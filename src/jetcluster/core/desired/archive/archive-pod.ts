@@ -157,7 +157,7 @@ export function archiveProgramContainer(context: PodContext, { name, task, stora
     env: [...(container.env ?? []), ...tlsFor(context, { task }).env],
     // Limit the heap explicitly. When the copied values are small, the heap would otherwise grow with the amount
     // copied. While the heap is small, V8 would run a full garbage collection for every few megabytes of buffers
-    // (docs/decisions/0021).
+    // (docs/design/archives.md#copying).
     command: [
       "node",
       "--max-semi-space-size=2",

@@ -1,6 +1,6 @@
 /**
  * Implements `spec.config.secrets`. The kubelet mounts the secret values as files in the member's pod, and nothing
- * outside the pod has access to them (docs/decisions/0051).
+ * outside the pod has access to them (docs/design/members.md#secrets).
  */
 
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";

@@ -3,7 +3,7 @@ import type { DesiredContext } from "../desired-state-inputs.ts";
 import { placementFile, requiredPlacements } from "../pod/wait-for-zone-and-address.ts";
 
 /**
- * Configures how members discover each other (docs/decisions/0003-join.md). They resolve the name of the headless
+ * Configures how members discover each other (docs/design/members.md#discovery). They resolve the name of the headless
  * Service, which does not change when the cluster scales and needs no API server permissions.
  *
  * The DNS timeout is raised from its default of 5 s. A lookup that times out counts as finding no members, and a member

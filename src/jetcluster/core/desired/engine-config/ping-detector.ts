@@ -1,4 +1,4 @@
-/** The member settings that implement `spec.network.failureDetection` (docs/decisions/0087). */
+/** The member settings that implement `spec.network.failureDetection` (docs/design/failures.md#pings). */
 
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import { at, type Tree } from "../../../../hazelcast/config-tree.ts";

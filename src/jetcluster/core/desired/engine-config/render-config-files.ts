@@ -187,7 +187,7 @@ function endpointGroups({ engine }: DesiredContext) {
 
 /**
  * Returns properties that improve on the engine's defaults. The user can override them.
- * - Merge delay: a member that has formed its own cluster (observed on a busy node, docs/decisions/0003-join.md)
+ * - Merge delay: a member that has formed its own cluster (observed on a busy node, docs/design/members.md#discovery)
  * searches for the others only after this delay, which counts from its start and defaults to 300 s. It is not shortened
  * in HotRestart mode, where a merge also wipes the persisted data of the smaller side.
  * - Operation thread count (HotRestart): a member cannot start from data that was written with a different count. The

@@ -112,7 +112,7 @@ function javaOptions(context: DesiredContext): string[] {
 /**
  * Sets the size of Java's common pool to two threads if the CPU limit is two or less. By default, the pool then has one
  * thread, and the engine starts a new thread for each response that it waits for, hundreds per second
- * (docs/decisions/0031). The operator does not know a node's processor count, so it relies on the limit.
+ * (docs/design/members.md#common-pool). The operator does not know a node's processor count, so it relies on the limit.
  */
 function commonPoolOptions({ spec }: DesiredContext["cluster"]): string[] {
   const processors = parseQuantity(String(spec.resources?.limits?.["cpu"] ?? ""));

@@ -22,7 +22,7 @@ export const startScript = { platform: ["hz", "start"], jet: ["jet-start"] };
 /**
  * Prevents a restarted container from joining a PASSIVE or FROZEN cluster. The engine would admit it at its old address
  * as the owner of the previous process's partitions, and their data would be lost despite partition backups
- * (docs/decisions/0030).
+ * (docs/design/stop-and-start.md#crash-while-passive).
  *
  * The other members are queried only after a restart. If no member responds, the container starts normally. `$0`
  * is the DNS name of the members.

@@ -9,7 +9,7 @@ import { type PodPart, partsDirectory, shellCommand } from "../../../../lib/pod-
 import type { Placement } from "../../model/pods/pod-facts.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 
-/** Returns the placement details (zone, public address) that a member needs before it starts (docs/decisions/0050). */
+/** Returns the placement details (zone, public address) that a member needs before it starts (docs/design/members.md#zones). */
 export function requiredPlacements({ zoneAware, externalAccess }: JetClusterSpec): Placement[] {
   return [...(zoneAware ? ["zone" as const] : []), ...(externalAccess ? ["public-address" as const] : [])];
 }

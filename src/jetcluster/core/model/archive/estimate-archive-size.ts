@@ -8,7 +8,7 @@ import { isEngineMap, type MapStats, mapsWithStore } from "./classify-maps-for-a
 import { hasUnsavedStateChanged } from "./list-state-lost-by-stop.ts";
 import type { StateSize } from "./state-size-types.ts";
 
-/** The engine's measured overhead per entry, beyond key and value. See docs/decisions/0024-archive-estimate.md. */
+/** The engine's measured overhead per entry, beyond key and value. See docs/design/stop-and-start.md#size-estimate. */
 export const entryOverheadBytes = 100;
 
 /**

@@ -1,4 +1,4 @@
-/** Decides which jobs may take a snapshot at the same moment without losing entries (decision 0013). */
+/** Decides which jobs may take a snapshot at the same moment without losing entries (docs/design/results.md#snapshot-check). */
 
 import type { ClusterContext } from "../cluster-context.ts";
 import { dataMemberCount, undividedView } from "../membership/group-members-by-view.ts";

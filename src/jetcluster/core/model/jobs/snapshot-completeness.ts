@@ -8,7 +8,7 @@ import type { SnapshotCompleteness } from "./engine-job-facts.ts";
 
 /**
  * The number of in-flight operations on one member at which the engine may lose snapshot entries. It is a constant of
- * the engine and is shared by all jobs. A snapshot has at most one operation in flight per chunk (decision 0013).
+ * the engine and is shared by all jobs. A snapshot has at most one operation in flight per chunk (docs/design/results.md#snapshot-check).
  */
 export const engineInFlightLimit = 1_000;
 

@@ -1,4 +1,4 @@
-/** Which members have the agent's patch against lost snapshot entries (docs/decisions/0082-patch-snapshot-writer.md). */
+/** Which members have the agent's patch against lost snapshot entries (docs/design/results.md#snapshot-patch). */
 
 import type { Observation } from "../observation.ts";
 import { agentOf } from "../pods/member-agents.ts";

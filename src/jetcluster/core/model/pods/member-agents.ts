@@ -29,7 +29,7 @@ export function hasAgentBefore(facts: Facts, pod: PodFacts, version: number): bo
 }
 
 /**
- * Whether a member is known to need and to lack the patch of docs/decisions/0085-classes-per-job.md. Jet 4 has no Compact
+ * Whether a member is known to need and to lack the patch of docs/design/results.md#job-classes. Jet 4 has no Compact
  * serialization, and HotRestart mode has no agent.
  */
 export function lacksJobClassesPatch(context: ClusterContext, pod: PodFacts): boolean {

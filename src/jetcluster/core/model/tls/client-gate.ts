@@ -1,4 +1,4 @@
-/** Decides when the members themselves keep the users' clients out, in addition to the NetworkPolicy (docs/decisions/0168). */
+/** Decides when the members themselves keep the users' clients out, in addition to the NetworkPolicy (docs/design/tls.md#client-gate). */
 
 import { wantsTls } from "../../../../api/jetcluster/spec/tls.ts";
 import { totalLoss } from "../../ledger/loss-record.ts";

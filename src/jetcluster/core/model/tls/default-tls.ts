@@ -1,5 +1,5 @@
 /**
- * Gives TLS to a cluster whose spec does not mention it (docs/decisions/0167). This cannot be a default of the CRD, which
+ * Gives TLS to a cluster whose spec does not mention it (docs/design/tls.md#default). This cannot be a default of the CRD, which
  * would restart every existing cluster and lock its clients out.
  */
 

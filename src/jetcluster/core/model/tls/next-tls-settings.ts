@@ -1,4 +1,4 @@
-/** Decides the next settings of the members: the stage, the clients and the CAs (docs/decisions/0165). */
+/** Decides the next settings of the members: the stage, the clients and the CAs (docs/design/tls.md#certificates). */
 
 import type { JetCluster } from "../../../../api/jetcluster/jet-cluster.ts";
 import { wantsTls } from "../../../../api/jetcluster/spec/tls.ts";

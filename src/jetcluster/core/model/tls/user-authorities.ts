@@ -1,4 +1,4 @@
-/** The user's CAs from `spec.tls.caBundle`, and the steps by which running members gain and lose them (docs/decisions/0169). */
+/** The user's CAs from `spec.tls.caBundle`, and the steps by which running members gain and lose them (docs/design/tls.md#user-certificates). */
 
 import { X509Certificate } from "node:crypto";
 import type { JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";

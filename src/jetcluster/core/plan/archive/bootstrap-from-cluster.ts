@@ -12,7 +12,7 @@ import { attemptNonce, isResultLost, runArchiveJob } from "./manage-archive-job.
 
 /**
  * Copies a running cluster to the volume, and creates the new cluster as if it had been stopped with that copy. The
- * spec is suspended meanwhile, so members start only when the user asks (docs/decisions/0090).
+ * spec is suspended meanwhile, so members start only when the user asks (docs/design/backups.md#migration).
  */
 export function bootstrapFromCluster(context: ClusterContext, source: SourceCluster, start: ReopenOptions): Step {
   const { metadata, spec } = context.cluster;

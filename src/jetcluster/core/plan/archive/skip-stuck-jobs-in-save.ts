@@ -25,7 +25,7 @@ import { saveNonce } from "./manage-archive-job.ts";
  * so that its last snapshot never finishes. The engine can neither suspend nor cancel such a job, and the cluster
  * cannot become PASSIVE while it exists. To protect the other jobs, the cluster is saved after a timeout without
  * waiting for the stuck job, and the job later resumes from its last complete snapshot
- * (docs/decisions/0042-save-despite-stuck-jobs.md).
+ * (docs/design/stop-and-start.md#stuck-jobs).
  */
 
 /** Converts a stuck job to its ledger record. */

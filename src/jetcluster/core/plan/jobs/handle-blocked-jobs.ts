@@ -1,4 +1,4 @@
-/** Keeps a job that cannot take a final snapshot from holding up an operation (decision 0075). */
+/** Keeps a job that cannot take a final snapshot from holding up an operation (docs/design/jet-jobs.md#blocked-jobs). */
 
 import {
   canSuspendForcefully,

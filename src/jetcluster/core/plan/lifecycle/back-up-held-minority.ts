@@ -1,7 +1,7 @@
 /**
  * Makes interim backups of a held minority, which loses everything unless a replacement joins in time. A stop would rule
  * out that handover, which keeps more than any copy. These rules therefore change nothing in the members, and never wait
- * (docs/decisions/0095-back-up-a-held-minority.md).
+ * (docs/design/failures.md#held-minority).
  */
 
 import type { ArchiveResult } from "../../../../api/archive/result.ts";

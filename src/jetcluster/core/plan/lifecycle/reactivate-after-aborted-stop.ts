@@ -15,7 +15,7 @@ import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 /**
  * Returns the cluster to ACTIVE after an aborted stop, even if the stop's PASSIVE request takes effect late. After the
  * engine has rejected a PASSIVE request, the master starts no job until the state changes, whatever state it reports
- * (observed on real engines, docs/decisions/0040-refused-passive.md). The state is therefore changed to NO_MIGRATION
+ * (observed on real engines, docs/design/stop-and-start.md#aborted-stops). The state is therefore changed to NO_MIGRATION
  * here, and back to ACTIVE in the next step.
  */
 export function reactivate(context: LedgerContext): Step {

@@ -1,6 +1,6 @@
 /**
  * A restore with jobs on hold may be a drill or a rehearsal, whose MapStores still lead to production's database. It may
- * also be the real recovery, whose database needs the entries. Only the user knows, so the restore asks (docs/decisions/0035).
+ * also be the real recovery, whose database needs the entries. Only the user knows, so the restore asks (docs/design/archives.md#mapstores).
  */
 
 import type { StartOperation } from "../../ledger/operation.ts";

@@ -1,4 +1,4 @@
-/** Keeps the restore of one map in the ledger, because its Job can be deleted while the map is incomplete (docs/decisions/0091). */
+/** Keeps the restore of one map in the ledger, because its Job can be deleted while the map is incomplete (docs/design/backups.md#partial-restores). */
 
 import { sameJson } from "../../../../lib/same-json.ts";
 import type { Ledger } from "../../ledger/ledger.ts";

@@ -1,4 +1,4 @@
-/** Keeps the notice of a split in the ledger, from the first evidence until the user acknowledges it (docs/decisions/0092). */
+/** Keeps the notice of a split in the ledger, from the first evidence until the user acknowledges it (docs/design/failures.md#splits). */
 
 import { sameJson } from "../../../../lib/same-json.ts";
 import { isLossRecorded, type Ledger } from "../../ledger/ledger.ts";

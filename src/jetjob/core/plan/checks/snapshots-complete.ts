@@ -7,7 +7,7 @@ import type { JobBlocker } from "../step/step.ts";
 import { repairFromCopy } from "./repair-from-copy.ts";
 
 /**
- * The engine can silently lose entries of a large snapshot (decision 0013). A running job still has them in memory, so
+ * The engine can silently lose entries of a large snapshot (docs/design/results.md#snapshot-check). A running job still has them in memory, so
  * suspending it would turn that into a loss of state.
  */
 export function snapshotsComplete({ jetJob, cluster, ledger }: JobContext, job: EngineJob): JobBlocker | undefined {

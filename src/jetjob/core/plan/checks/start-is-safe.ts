@@ -1,6 +1,6 @@
 /**
  * Checks the two starts that depend on the members' agent: from a time, and from a detached snapshot, whose job may
- * still run (docs/decisions/0172-detached-starts-and-replays.md).
+ * still run (docs/design/kafka.md#detached-starts).
  */
 
 import type { Remedy } from "../../../../api/common/obstacle.ts";

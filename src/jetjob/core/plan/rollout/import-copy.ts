@@ -1,7 +1,7 @@
 /**
  * Applies `spec.startFrom.copy` with two helpers. The first imports the job's state and checks the maps while the old job is
  * untouched. The second loads the maps under the cluster's lock, when no job can write to them. Both can be repeated, so
- * after any doubt they simply run again. See docs/decisions/0171-start-from-a-copy.md.
+ * after any doubt they simply run again. See docs/design/jet-jobs.md#imports.
  */
 
 import type { Millis } from "../../../../lib/millis.ts";
