@@ -29,7 +29,7 @@ spec:
   losslessRestart:
     mode: Archive
     archive:
-      # Holds the archives and the scheduled backups of up to 4 GB of state. See docs/guide/scaling.md.
+      # Holds the archives and the scheduled backups of up to 4 GB of state. See docs/guide/production.md.
       storage: {size: 50Gi}
       keep: 2
   backup:

@@ -128,7 +128,7 @@ persistentVolumeClaims:
   #   OpenShift does by default. That plugin requires delete permission to set a PVC's owner.
   allowDelete: false
 
-# The heap is limited to 60% of the memory limit. 256Mi is enough for about 1,000 JetClusters of three members.
+# The heap is limited to 60% of the memory limit. For more than 200 JetClusters, see docs/reference/performance.md.
 # Each namespace in scope.namespaces has its own watches, which need memory outside the heap, so set 512Mi for 100 of them.
 resources:
   requests:

@@ -96,5 +96,5 @@ export const troubleshootingOutputs: readonly Output[] = [
     ...blockReasonTables(jobBlockReasons, "JetJob reasons"),
     "JetJob events": reasonTable(jobEventReasons),
   }),
-  pageOutput("docs/guide/autoscaling.md", { Reasons: reasonTable(autoscalingReasons) }),
+  pageOutput("docs/reference/autoscaling.md", { Reasons: reasonTable(autoscalingReasons) }),
 ];

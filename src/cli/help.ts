@@ -6,7 +6,7 @@ export const exitCodes = [
   [0, "success; for `why` and `plan`, nothing is blocked"],
   [1, "failure: not found, rejected, or the API server did not respond"],
   [2, "invalid arguments; nothing was changed"],
-  [3, "`why` or `plan` found a blocker, or an item of `check` did not pass"],
+  [3, "`why` or `plan` found a blocker, `check` did not pass, or `update-defaults` kept a value of unknown origin"],
 ] as const;
 
 export function formatOverviewHelp(commandsByHeading: Readonly<Record<string, readonly Command[]>>): string {

@@ -13,7 +13,7 @@ export const manifestVersion = 4;
 export const encryptedManifestVersion = 5;
 /** Each version only added optional fields. */
 const versions = [1, 2, 3, manifestVersion, encryptedManifestVersion] as const;
-/** The role of a map in the engine, which determines when a restore writes it (docs/guide/stop-and-start.md). */
+/** The role of a map in the engine, which determines when a restore writes it (docs/reference/archives.md). */
 const mapKinds = ["records", "executionRecords", "resources", "snapshot", "results", "sql", "user"] as const;
 /**
  * The kind for a map's entries that have a time to live or a maximum idle time. See

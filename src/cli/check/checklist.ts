@@ -1,4 +1,4 @@
-/** The items of docs/guide/production-checklist.md that the spec and the status answer. */
+/** The items of `kubectl jet check` that the spec and the status answer. */
 
 import { findCondition } from "../../api/common/condition-and-blocker-entries.ts";
 import { noSchedule } from "../../api/common/cron-schedule-schema.ts";

@@ -11,7 +11,7 @@ import { installPythonClient } from "./python-client.ts";
 import { clientUri, memberUri, TlsDirectory } from "./tls-files.ts";
 import { auditLines } from "./tls-probes.ts";
 
-const manual = readFileSync(join(import.meta.dirname, "../../../docs/guide/tls.md"), "utf8");
+const manual = readFileSync(join(import.meta.dirname, "../../../docs/reference/tls.md"), "utf8");
 const work = mkdtempSync(join(tmpdir(), "jet-tls-clients-"));
 
 afterAll(() => rmSync(work, { recursive: true, force: true }));

@@ -75,7 +75,7 @@ test.each([
   ["../reference/kafka.md", "expired-transactions"],
   ["sources-and-sinks.md", "prepared-transactions"],
   ["monitoring.md", "late-events"],
-  ["upgrade.md", "another-minor-version-of-the-engine"],
+  ["changing-a-cluster.md", "another-minor-version-of-the-engine"],
 ])("%s keeps the section %s", (page, anchor) => {
   expect(headingAnchors(`docs/guide/${page}`)).toContain(anchor);
 });

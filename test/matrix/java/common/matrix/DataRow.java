@@ -70,7 +70,7 @@ final class DataRow<S extends DistributedObject> extends Row {
             return holds.test(structure, items) ? Finding.EXACT : lost;
         }
         if (kind.equals("replicated map")) {
-            // The size is that of one member's copy, which the engine completes every 30 seconds. See docs/guide/limits.md.
+            // The size is that of one member's copy, which the engine completes every 30 seconds.
             Wait.until(70, () -> size.applyAsLong(structure) == items.count());
         }
         long found = size.applyAsLong(structure);

@@ -63,7 +63,7 @@ public final class OnMembers {
                 try {
                     member.getMap(MAP).setAsync(MAP, true);
                 } catch (HazelcastInstanceNotActiveException leaving) {
-                    // The engine would store this exception as the task's result. See docs/guide/limits.md.
+                    // The engine would store this exception as the task's result. See docs/reference/data-loss.md.
                 }
                 Thread.sleep(1_000);
             }
