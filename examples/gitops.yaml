@@ -1,5 +1,5 @@
 # A cluster managed by Argo CD or Flux. The annotations keep both tools from deleting it when this file is removed
-# from Git. See docs/guide/platforms.md for the settings that each tool needs.
+# from Git. See docs/reference/platforms.md for the settings that each tool needs.
 apiVersion: jet-operator.io/v1beta1
 kind: JetCluster
 metadata:

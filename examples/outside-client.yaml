@@ -16,7 +16,7 @@ spec:
     annotations:
       # Requests an internal load balancer on AWS. Use your provider's annotation.
       service.beta.kubernetes.io/aws-load-balancer-scheme: internal
-  # To let clients connect to every member, uncomment this. See docs/guide/jobs-and-clients.md.
+  # To let clients connect to every member, uncomment this. See docs/guide/members-and-clients.md.
   # externalAccess:
   #   type: LoadBalancer
   #   annotations: {service.beta.kubernetes.io/aws-load-balancer-scheme: internal}

@@ -1,6 +1,6 @@
 # Five members across three zones, each on its own node, with hourly backups to a bucket. Jobs and maps survive the
 # loss of any two members or of one zone. Protected jobs continue on the larger side when the network splits in two.
-# After its first backup, it passes `kubectl jet check payments`. See docs/guide/production-checklist.md.
+# After its first backup, it passes `kubectl jet check payments`. See docs/guide/production.md.
 #
 # Create the Secret for the bucket first. Before Kubernetes 1.35, also install the chart with rbac.nodes=true.
 #

@@ -326,7 +326,7 @@ spec:
                   default: false
                 version:
                   type: string
-                  description: "Hazelcast version: 4.5.x for standalone Jet, or 5.2.0 to 5.7.x for Hazelcast Platform. If omitted, the cluster is created with the newest version that the operator supports and stays on it. A patch version change triggers a rolling update. A minor version change, including 4.5 to 5.x, restarts all members together: maps and job state are kept, but you must resubmit jobs that are not JetJobs (see docs/guide/upgrade.md). Version 4.5 cannot read data saved by 5.x."
+                  description: "Hazelcast version: 4.5.x for standalone Jet, or 5.2.0 to 5.7.x for Hazelcast Platform. If omitted, the cluster is created with the newest version that the operator supports and stays on it. A patch version change triggers a rolling update. A minor version change, including 4.5 to 5.x, restarts all members together: maps and job state are kept, but you must resubmit jobs that are not JetJobs (see docs/guide/changing-a-cluster.md). Version 4.5 cannot read data saved by 5.x."
                   pattern: ^(4\.5|5\.([2-9]|[1-9][0-9]))\.[0-9]{1,3}$
                   minLength: 1
                   maxLength: 16

@@ -71,7 +71,7 @@ Keys of versions newer than ${newestKnownMinorVersion} are accepted, and changin
 
 Most changes cause a rolling update, during which jobs restart from their snapshots and the cluster stays available. \
 All members must agree on the following keys, so changing one stops
-the whole cluster, [saves its state](../guide/stop-and-start.md) and starts it with the new value.
+the whole cluster, [saves its state](../guide/changing-a-cluster.md#stopping-and-starting) and starts it with the new value.
 
 | Key below \`spec.config\` | State | Reason |
 | --- | --- | --- |

@@ -1,7 +1,7 @@
 import { commandOptions, findSubcommands } from "./arguments.ts";
 import type { Command, Option, Options, Positional } from "./command-definition.ts";
 
-/** Shown at the end of the plugin's help and of docs/guide/kubectl-jet.md. */
+/** Shown at the end of the plugin's help and of docs/reference/kubectl-jet.md. */
 export const exitCodes = [
   [0, "success; for `why` and `plan`, nothing is blocked"],
   [1, "failure: not found, rejected, or the API server did not respond"],

@@ -57,7 +57,7 @@ export const archiveErrors = {
     meaning: "An archived map now has a MapStore, and the restore would write all its entries to that store.",
     advice:
       "Remove the `map-store`, or list the map in `spec.losslessRestart.archive.maps.include`. " +
-      "With jobs on hold, as in a drill, also [accept `lose-data`](annotations.md#allowing-writes-to-a-mapstore).",
+      "With jobs on hold, as in a drill, also [accept `lose-data`](../reference/annotations.md#allowing-writes-to-a-mapstore).",
   },
   NewerCopyExists: {
     meaning:

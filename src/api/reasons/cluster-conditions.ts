@@ -45,7 +45,7 @@ export const conditionTypes = {
   },
   SecretsCurrent: { meaning: "The members use the current values of `spec.config.secrets`." },
   TlsInEffect: {
-    meaning: "The members report their [TLS](tls.md) settings, and the certificates can be renewed.",
+    meaning: "The members report their [TLS](security.md#tls) settings, and the certificates can be renewed.",
   },
   ExternalAccessReady: { meaning: "Every member advertises its public address." },
 } satisfies Record<string, Explanation>;
@@ -68,7 +68,7 @@ export const warningReasons = {
     meaning:
       "The archives and other copies would not fit on the PVC, by the operator's estimate. A stop is still attempted, and checks the real free space first.",
     advice:
-      "[Enlarge the volume](scaling.md#the-archives-volume), keep fewer archives, or [delete a copy](backup-and-restore.md#deleting-a-backup).",
+      "[Enlarge the volume](production.md#the-archives-volume), keep fewer archives, or [delete a copy](backup-and-restore.md#deleting-a-backup).",
   },
   ArchiveVolumeUnavailable: {
     meaning:
@@ -77,7 +77,8 @@ export const warningReasons = {
   },
   BackPressured: {
     meaning: "A job's queues are full, but it has no watermark that shows whether it is catching up.",
-    advice: "Nothing, if it is a batch job or has a backlog. Otherwise, see [Load signals](monitoring.md#what-to-do).",
+    advice:
+      "Nothing, if it is a batch job or has a backlog. Otherwise, see [Load signals](monitoring.md#when-a-job-is-falling-behind).",
   },
   BackupOutdated: {
     meaning: "Backups exist, but a recovery would not reflect the last stop, restore or `startFrom`.",
@@ -104,7 +105,8 @@ export const warningReasons = {
   ClientsNeedCertificates: {
     meaning:
       "The network ignores NetworkPolicies, so the members refuse the clients in `spec.network.clients` unless they have a certificate.",
-    advice: "[Give them certificates](tls.md#connecting-a-client), or [turn on the enforcement](platforms.md).",
+    advice:
+      "[Give them certificates](security.md#connecting-a-client), or [turn on the enforcement](install.md#supported-versions).",
   },
   Converging: {
     meaning: "Not all members have connected yet.",
@@ -112,7 +114,7 @@ export const warningReasons = {
   },
   DataHasFewerBackups: {
     meaning: "Some data structures have fewer partition backups than `spec.backupCount`.",
-    advice: "Set the [`backup-count`](scaling.md#how-many-members) that the message names.",
+    advice: "Set the [`backup-count`](production.md#how-many-members) that the message names.",
   },
   Disabled: {
     meaning: "The mode is `Disabled`, so a stop would save nothing.",
@@ -121,11 +123,11 @@ export const warningReasons = {
   FallingBehind: {
     meaning:
       "A job's watermark lag keeps growing or is high while its queues are full, or its Kafka backlog does not shrink. The message names any slow stage.",
-    advice: "Speed up that stage, or add members. See [Load signals](monitoring.md#what-to-do).",
+    advice: "Speed up that stage, or add members. See [Load signals](monitoring.md#when-a-job-is-falling-behind).",
   },
   HeapsExceedNode: {
     meaning: "Members without a memory limit share a node, and their heaps together exceed its memory.",
-    advice: "Set a [memory limit](scaling.md#memory-and-cpu-of-a-member), or add nodes.",
+    advice: "Set a [memory limit](production.md#memory-and-cpu-of-a-member), or add nodes.",
   },
   JobsNotRunning: {
     meaning: "A job is not running, was suspended after an error, or has overdue snapshots.",
@@ -192,7 +194,7 @@ export const warningReasons = {
   },
   MapsNotArchived: {
     meaning: "Some maps have a `map-store`, so a stop does not archive them.",
-    advice: "Exclude or include them. See [Maps with a store](stop-and-start.md#maps-with-a-store).",
+    advice: "Exclude or include them. See [Maps with a store](../reference/archives.md#maps-with-a-store).",
   },
   MembersReplaced: {
     meaning:
@@ -226,7 +228,8 @@ export const warningReasons = {
   },
   QuorumLost: {
     meaning: "Too few members are connected for a protected job or data structure.",
-    advice: "Check the pods that are not ready, and the network between them. See [Job quorum](scaling.md#job-quorum).",
+    advice:
+      "Check the pods that are not ready, and the network between them. See [Job quorum](../reference/scaling.md#job-quorum).",
   },
   SaverNotTrusted: {
     meaning:
@@ -238,7 +241,7 @@ export const warningReasons = {
   PlainClientsConnected: {
     meaning: "`spec.tls.mode` is `Required`, but clients without TLS are still admitted, because some are connected.",
     advice:
-      "[Give them certificates](tls.md#connecting-a-client), or stop them. `status.tls.plainClients` has their addresses.",
+      "[Give them certificates](security.md#connecting-a-client), or stop them. `status.tls.plainClients` has their addresses.",
   },
   SecretChanged: {
     meaning: "A value in `spec.config.secrets` changed after the members started.",
@@ -254,16 +257,17 @@ export const warningReasons = {
   },
   TooFewBackups: {
     meaning: "`spec.backupCount` is too low to survive a split or the loss of a zone.",
-    advice: "[Raise it](scaling.md#how-many-members). This causes a full restart.",
+    advice: "[Raise it](production.md#how-many-members). This causes a full restart.",
   },
   TooFewSamples: {
     meaning:
       "A job has only just started, keeps restarting, has neither a watermark nor a Kafka lag, or its metrics cannot be read.",
-    advice: "Wait for five minutes. If it persists, check the [limits of load signals](monitoring.md#limits).",
+    advice:
+      "Wait for five minutes. If it persists, check the [limits of load signals](../reference/load-signals.md#limits).",
   },
   ZoneHasMajority: {
     meaning: "If the largest zone fails, the data survives, but protected jobs lose their quorum.",
-    advice: "Spread the members over at least three [zones](members.md#zones).",
+    advice: "Spread the members over at least three [zones](members-and-clients.md#zones).",
   },
   ZonesNotInUse: {
     meaning: "The members do not run with the zone settings of the spec yet.",

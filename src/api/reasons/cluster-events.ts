@@ -9,17 +9,17 @@ export const eventReasons = {
   ScaledDown: { meaning: "A scale-down has finished, and all partition backups are in place." },
   SizeRecommended: {
     meaning:
-      "[Autoscaling](autoscaling.md) recommends another size. As a warning, it says why more members are not added or kept.",
-    advice: "For a warning, look up [its reason](autoscaling.md#reasons).",
+      "[Autoscaling](changing-a-cluster.md#autoscaling) recommends another size. As a warning, it says why more members are not added or kept.",
+    advice: "For a warning, look up [its reason](../reference/autoscaling.md#reasons).",
   },
   WriteTemplate: { meaning: "The operator updated the pod template." },
   SettingsChanged: {
     meaning:
-      "All members have accepted [settings that change in place](members.md#settings-that-change-in-place), and now apply them.",
+      "All members have accepted [settings that change in place](changing-a-cluster.md#settings-that-change-in-place), and now apply them.",
   },
   SettingsNeedRestart: { meaning: "A member could not apply such settings, so the members are restarted." },
   MemberReplaced: { meaning: "A pod was deleted, and is recreated from the current template." },
-  RolledOut: { meaning: "A rolling update or a [quorum refresh](scaling.md#job-quorum) has finished." },
+  RolledOut: { meaning: "A rolling update or a [quorum refresh](../reference/scaling.md#job-quorum) has finished." },
   Stopping: { meaning: "All members are being stopped." },
   Starting: { meaning: "The members of a stopped cluster are being started." },
   BackupStarted: {

@@ -79,7 +79,7 @@ export const jobBlockReasons = {
   JetJobsNotAllowed: {
     resolution: "NeedsUser",
     meaning: "The cluster does not set `spec.jobs.allowJetJobs`.",
-    advice: "Read [Who may create JetJobs](security.md#who-may-create-jetjobs), then set it.",
+    advice: "Read [Who may create JetJobs](security.md#who-may-create-jetclusters-and-jetjobs), then set it.",
   },
   JobFailed: {
     resolution: "Transient",

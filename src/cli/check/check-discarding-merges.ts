@@ -1,5 +1,5 @@
 /**
- * Finds what a data structure with `DiscardMergePolicy` lacks of the settings in docs/guide/consistency.md. A merge keeps
+ * Finds what a data structure with `DiscardMergePolicy` lacks of the settings in docs/reference/consistency.md. A merge keeps
  * only one side's copy of it, and that side can be a single member.
  */
 

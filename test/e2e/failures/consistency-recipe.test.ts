@@ -1,4 +1,4 @@
-/** Takes the manifest of docs/guide/consistency.md through splits, scaling and a stop. The tests run in order, while clients write. */
+/** Takes the manifest of docs/reference/consistency.md through splits, scaling and a stop. The tests run in order, while clients write. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";

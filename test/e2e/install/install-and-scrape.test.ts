@@ -307,7 +307,7 @@ describe("docs/guide/quick-start.md", () => {
   );
 
   test("frees the job's name, so that the same jar can be submitted with hz-cli", async () => {
-    const [submit] = documentedCommands("docs/guide/jobs-and-clients.md", "With a Kubernetes Job");
+    const [submit] = documentedCommands("docs/guide/members-and-clients.md", "With a Kubernetes Job");
     // The JetJob's job had the label v2, so this line can only come from the new job.
     expect(await shell?.run(submit!)).toMatch(/v1 counted \d+ events/);
   });

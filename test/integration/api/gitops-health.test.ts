@@ -1,5 +1,5 @@
 /**
- * Evaluates the health checks that docs/guide/platforms.md recommends. Flux's expressions run in the CEL engine of a real API
+ * Evaluates the health checks that docs/reference/platforms.md recommends. Flux's expressions run in the CEL engine of a real API
  * server, and Argo CD's script runs in a Lua interpreter.
  */
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
@@ -10,7 +10,7 @@ import { startTestApiServer, type TestApiServer } from "../api-server.ts";
 import { installedLua } from "../lua.ts";
 import { installJetJobCrd } from "./served.ts";
 
-const documented = codeBlocks("docs/guide/platforms.md")
+const documented = codeBlocks("docs/reference/platforms.md")
   .filter(({ language }) => language === "yaml")
   .map(({ code }) => parse(code));
 

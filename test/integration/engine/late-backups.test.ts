@@ -1,4 +1,4 @@
-/** Records what the properties of docs/guide/consistency.md change while a member is late in confirming partition backups. */
+/** Records what the properties of docs/reference/consistency.md change while a member is late in confirming partition backups. */
 
 import { setTimeout as sleep } from "node:timers/promises";
 import { Client, type ClientConfig, IndeterminateOperationStateError } from "hazelcast-client";

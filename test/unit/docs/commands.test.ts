@@ -108,13 +108,15 @@ describe("kubectl jet", () => {
       ([usage = ""]) => /[a-z-]+( [a-z]+)?/.exec(usage)?.[0],
     );
     expect(names).toEqual(expect.arrayContaining(commands.map(({ name }) => name)));
-    const codes = tableRows("docs/guide/kubectl-jet.md", "Exit codes").map(([code]) => Number(code));
+    const codes = tableRows("docs/reference/kubectl-jet.md", "Exit codes").map(([code]) => Number(code));
     expect(codes).toEqual(exitCodes.map(([code]) => code));
   });
 });
 
-test("docs/guide/annotations.md describes every value of the accept annotation", () => {
-  const actions = tableRows("docs/guide/annotations.md", "accept").map(([action = ""]) => action.replaceAll("`", ""));
+test("docs/reference/annotations.md describes every value of the accept annotation", () => {
+  const actions = tableRows("docs/reference/annotations.md", "accept").map(([action = ""]) =>
+    action.replaceAll("`", ""),
+  );
   expect(actions.sort()).toEqual(Object.keys(actionDescriptions).sort());
 });
 

@@ -8,7 +8,7 @@ export const engineVersion = text(16, versionPattern).meta({
     "If omitted, the cluster is created with the newest version that the operator supports and stays on it. " +
     "A patch version change triggers a rolling update. A minor version change, " +
     "including 4.5 to 5.x, restarts all members together: maps and job state are kept, " +
-    "but you must resubmit jobs that are not JetJobs (see docs/guide/upgrade.md). Version 4.5 cannot read data saved by 5.x.",
+    "but you must resubmit jobs that are not JetJobs (see docs/guide/changing-a-cluster.md). Version 4.5 cannot read data saved by 5.x.",
   // The rule repeats the pattern to give a readable message, for example when a user writes 5.7.
   ...rules({
     rule: `self.matches(r'${versionPattern}')`,

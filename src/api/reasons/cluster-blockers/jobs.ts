@@ -46,7 +46,8 @@ export const jobReasons = {
     resolution: "RefusedEdit",
     meaning: "Scaling, a restart or a stop would empty the state of a job that has no processing guarantee.",
     advice:
-      "Give the job a guarantee, or list it in `spec.losslessRestart.mayLose`. See [Jobs without a guarantee](scaling.md#jobs-without-a-guarantee).",
+      "Give the job a guarantee, or list it in `spec.losslessRestart.mayLose`. " +
+      "See [Jobs without a guarantee](../reference/scaling.md#jobs-without-a-guarantee).",
   },
   JobsUnknown: {
     resolution: "Transient",
@@ -56,7 +57,8 @@ export const jobReasons = {
   JobsWouldStrand: {
     resolution: "RefusedEdit",
     meaning: "After the scale-down, a protected job would have too few members to run.",
-    advice: "Set `spec.jobs.quorumRefresh: Automatic`, or keep more members. See [Job quorum](scaling.md#job-quorum).",
+    advice:
+      "Set `spec.jobs.quorumRefresh: Automatic`, or keep more members. See [Job quorum](../reference/scaling.md#job-quorum).",
   },
   QuorumUnknown: {
     resolution: "Transient",
@@ -67,7 +69,8 @@ export const jobReasons = {
   ResumeManual: {
     resolution: "NeedsUser",
     meaning: "A job was suspended by a failure, and `spec.jobs.resume` is `Manual`.",
-    advice: "Resume it with [`hz-cli`](jobs-and-clients.md#submitting-a-job), or set the field to `Automatic`.",
+    advice:
+      "Resume it with [`hz-cli`](members-and-clients.md#jobs-that-clients-submit), or set the field to `Automatic`.",
   },
   SnapshotIncomplete: {
     resolution: "NeedsUser",

@@ -15,7 +15,7 @@ export const kubernetesReasons = {
   CertificatesUnavailable: {
     resolution: "RefusedEdit",
     meaning:
-      "The operator cannot issue or renew the certificates for [TLS](tls.md), or a member cannot use them or your own. Yours never prevent a start.",
+      "The operator cannot issue or renew the certificates for [TLS](security.md#tls), or a member cannot use them or your own. Yours never prevent a start.",
     advice: "Fix the cause in the message. The chart values `rbac.tls` and `admissionPolicy.create` must be true.",
   },
   ChildRefused: {
@@ -50,7 +50,7 @@ export const kubernetesReasons = {
   Paused: {
     resolution: "StatusOnly",
     meaning: "The annotation `jet-operator.io/paused` is set.",
-    advice: "[Remove the annotation](annotations.md#paused). Do not drain nodes until then.",
+    advice: "[Remove the annotation](../reference/annotations.md#paused). Do not drain nodes until then.",
   },
   PlacementPending: {
     resolution: "Transient",
@@ -68,7 +68,8 @@ export const kubernetesReasons = {
       "Pods are terminating. Members hand over their partitions or wait for a save first, within their grace period. An automatic restore " +
       "also waits for the members of deleted pods.",
     advice:
-      "Read the log of the terminating pod, and check its node. You can [end a member that hangs](deleting-pods.md#ending-a-member-that-hangs).",
+      "Read the log of the terminating pod, and check its node. " +
+      "You can [end a member that hangs](../reference/failure-handling.md#ending-a-member-that-hangs).",
   },
   PodsNotReady: {
     resolution: "Transient",
@@ -81,7 +82,7 @@ export const kubernetesReasons = {
       "The network ignores the cluster's NetworkPolicy, so any pod can read the data and run code on the members. " +
       "A new cluster without TLS is held. Any other stays `Ready`, with this reason.",
     advice:
-      "[Turn on the enforcement](platforms.md), [require TLS](tls.md), or set `spec.network.policy` to `None` to run unprotected. " +
+      "[Turn on the enforcement](install.md#supported-versions), [require TLS](security.md#tls), or set `spec.network.policy` to `None` to run unprotected. " +
       "See [Security](security.md#if-the-network-ignores-policies).",
   },
   PolicyUnchecked: {
@@ -96,13 +97,13 @@ export const kubernetesReasons = {
   },
   TlsChanging: {
     resolution: "Transient",
-    meaning: "The members are [moving to new TLS settings](tls.md#changing-a-running-cluster).",
+    meaning: "The members are [moving to new TLS settings](security.md#turning-tls-on-in-a-running-cluster).",
     advice: "Wait. Each step normally takes ten seconds, and needs a report from every running member.",
   },
   TlsUnsupported: {
     resolution: "RefusedEdit",
     meaning:
       "The cluster has TLS by default, which works with neither Hazelcast Enterprise nor `config.hazelcast.tpc`.",
-    advice: "Revert the edit, or [turn TLS off](tls.md#changing-a-running-cluster).",
+    advice: "Revert the edit, or [turn TLS off](security.md#turning-tls-on-in-a-running-cluster).",
   },
 } satisfies Record<string, BlockingProblem>;

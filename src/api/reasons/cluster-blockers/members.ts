@@ -22,13 +22,13 @@ export const memberReasons = {
   InvalidSettings: {
     resolution: "RefusedEdit",
     meaning:
-      "A member has found a mistake in the edited [settings of a data structure](members.md#settings-that-change-in-place). No member has the edit.",
+      "A member has found a mistake in the edited [settings of a data structure](changing-a-cluster.md#settings-that-change-in-place). No member has the edit.",
     advice: "Correct or revert the edit. A restart or a stop would apply it without this check.",
   },
   SettingsPending: {
     resolution: "Transient",
     meaning:
-      "The members are checking or applying [settings that change in place](members.md#settings-that-change-in-place).",
+      "The members are checking or applying [settings that change in place](changing-a-cluster.md#settings-that-change-in-place).",
     advice: "Wait. A new index on a large map takes longer, and a new entry waits for a running backup.",
   },
   ForeignMembers: {
@@ -66,7 +66,7 @@ export const memberReasons = {
   NotEnoughMemory: {
     resolution: "RefusedEdit",
     meaning:
-      "The data would not [fit in the heaps](scaling.md#the-memory-check) during or after the change. In " +
+      "The data would not [fit in the heaps](../reference/memory.md#the-memory-check) during or after the change. In " +
       "`MemorySafe`, it would not fit after the loss of a member, which blocks evictions, or a running member had an `OutOfMemoryError`.",
     advice:
       "Use the number of members or the memory limit in the message, remove data, or accept the risk with the command in the message. " +
@@ -80,7 +80,7 @@ export const memberReasons = {
     advice:
       "Read the members' logs. After a member was wrongly suspected of failure, migrations can pause for five " +
       "minutes (`hazelcast.partition.migration.timeout`). " +
-      "A migration that [runs out of heap](scaling.md#large-queues-and-hot-partitions) never ends by itself.",
+      "A migration that [runs out of heap](../reference/memory.md#large-queues-and-hot-partitions) never ends by itself.",
   },
   PassiveSide: {
     resolution: "NeedsUser",

@@ -19,13 +19,14 @@ export const savedStateReasons = {
       "The archive Job has not started, is trying a new engine image, or has not yet mounted the volume and reached every member.",
     advice:
       "Describe its pod. The namespace must be able to [pull the operator's image](install.md#the-image), and the " +
-      "pod must be [schedulable](members.md#scheduling).",
+      "pod must be [schedulable](members-and-clients.md#scheduling).",
   },
   ArchiveOfOtherVersion: {
     resolution: "NeedsUser",
     meaning: "The archive was written by another minor version of the engine.",
     advice:
-      "Set `spec.version` to the version in the message. If it offers `submit-again`, accept it to [upgrade](upgrade.md#another-minor-version-of-the-engine).",
+      "Set `spec.version` to the version in the message. " +
+      "If it offers `submit-again`, accept it to [upgrade](changing-a-cluster.md#another-minor-version-of-the-engine).",
   },
   ArchiveVolumeMissing: {
     resolution: "NeedsUser",
@@ -57,13 +58,14 @@ export const savedStateReasons = {
     resolution: "RefusedEdit",
     meaning: "A stop would drop data that an archive cannot hold, such as a cache or a counter.",
     advice:
-      "Move the data to a map, or list it in `spec.losslessRestart.mayLose`. See [What a stop keeps](stop-and-start.md#what-a-stop-keeps).",
+      "Move the data to a map, or list it in `spec.losslessRestart.mayLose`. See [What a stop keeps](changing-a-cluster.md#what-a-stop-keeps).",
   },
   DeletionWaits: {
     resolution: "Transient",
     meaning: "The JetCluster is being deleted, and stays until its state is saved.",
     advice:
-      "Wait, or resolve the other entries of `status.blockedBy`. You can also [end the wait](stop-and-start.md#deleting-a-cluster), which can lose the state.",
+      "Wait, or resolve the other entries of `status.blockedBy`. " +
+      "You can also [end the wait](changing-a-cluster.md#deleting-a-cluster), which can lose the state.",
   },
   ForeignJobs: {
     resolution: "NeedsUser",
@@ -81,7 +83,8 @@ export const savedStateReasons = {
     resolution: "RefusedEdit",
     meaning:
       "The spec asks for another minor version, on which jobs cannot resume or SQL mappings cannot be read. Nothing has been stopped.",
-    advice: "Follow the [upgrade procedure](upgrade.md#another-minor-version-of-the-engine), or revert `spec.version`.",
+    advice:
+      "Follow the [upgrade procedure](changing-a-cluster.md#another-minor-version-of-the-engine), or revert `spec.version`.",
   },
   NotLossless: {
     resolution: "RefusedEdit",
@@ -118,7 +121,8 @@ export const savedStateReasons = {
   RetentionPending: {
     resolution: "Transient",
     meaning: "During a deletion, the retention policy has not been applied to the PVCs yet.",
-    advice: "Look for `ChildRefused`. The deletion waits unless you [end it](stop-and-start.md#deleting-a-cluster).",
+    advice:
+      "Look for `ChildRefused`. The deletion waits unless you [end it](changing-a-cluster.md#deleting-a-cluster).",
   },
   SaveFailed: {
     resolution: "Transient",
@@ -160,7 +164,8 @@ export const savedStateReasons = {
     resolution: "NeedsUser",
     meaning:
       "A stop was aborted because a write-behind MapStore could not write its queue. It is retried every five minutes.",
-    advice: "Repair the store, or accept `lose-data`. See [Maps with a store](stop-and-start.md#maps-with-a-store).",
+    advice:
+      "Repair the store, or accept `lose-data`. See [Maps with a store](../reference/archives.md#maps-with-a-store).",
   },
   VolumesMissing: {
     resolution: "NeedsUser",

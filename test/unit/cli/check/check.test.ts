@@ -79,9 +79,7 @@ const allowAll = policy("allow-all", { ingress: [{}] });
 
 test("the production example passes, and the manual lists the same items", async () => {
   expect(await check({})).toEqual([]);
-  const documented = [...read("docs/reference/kubectl-jet.md").matchAll(/^\| `(\w+)` \|/gm)].map(
-    ([, item]) => item,
-  );
+  const documented = [...read("docs/reference/kubectl-jet.md").matchAll(/^\| `(\w+)` \|/gm)].map(([, item]) => item);
   expect(documented).toEqual([
     "network",
     "tls",

@@ -1,6 +1,6 @@
 /**
  * Decides whether the members of terminating pods hand their data over, or keep running until the cluster is saved
- * (docs/guide/deleting-pods.md). Held members make the planner run its ordinary stop, and the start follows by itself.
+ * (docs/guide/changing-a-cluster.md). Held members make the planner run its ordinary stop, and the start follows by itself.
  */
 
 import { usesArchive } from "../../../../api/jetcluster/spec/lossless-restart.ts";

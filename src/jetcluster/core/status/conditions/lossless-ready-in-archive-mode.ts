@@ -204,7 +204,7 @@ function unsavedStateHint(assessment: Assessment): string[] {
 
 /**
  * Typical bytes of keys and values per second for copying and reading back, measured with `npm run bench -- archive`
- * (docs/guide/performance.md).
+ * (docs/reference/performance.md).
  */
 const typicalRates = { least: 25e6, most: 200e6 } as const;
 
