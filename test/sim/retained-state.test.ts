@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
+import { jetJobResource } from "../../src/api/jetjob/labels-annotations-and-names.ts";
 import { Counters } from "./counters.ts";
 import { faultKinds, noFaults } from "./faults.ts";
 import type { JobPlanner } from "./jetjob/controller.ts";
+import { beforeIncident, within } from "./jetjob/incident.ts";
+import type { JobWorld } from "./jetjob/job-world.ts";
 import { calmJobLane, runJobSchedule } from "./jetjob/lanes.ts";
 import {
   pruneWorkload,
@@ -12,7 +15,10 @@ import {
   scaleDownWorkload,
   stoppedPruneWorkload,
 } from "./jetjob/retention-workloads.ts";
+import { deleteJetJob, perform } from "./jetjob/user-actions.ts";
 import { Tally } from "./lanes.ts";
+import type { StoredObject } from "./model/api-server.ts";
+import { healNetwork, splitNetwork } from "./model/network-split.ts";
 import { createRandom } from "./model/random.ts";
 import { expectLaneToPass } from "./report.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
@@ -107,5 +113,41 @@ describe("retained state and restarts in the simulation", { timeout: testTimeout
     expect((await runJobSchedule(restartWorkload, { ...calm, planJob })).base.violation?.invariant).toBe(
       "runningJobUntouched",
     );
+  });
+});
+
+describe("a retained JetJob that is applied again", { timeout: testTimeoutMillis }, () => {
+  async function secondsUntilResumed(meanwhile: (world: JobWorld) => unknown): Promise<number> {
+    const world = await beforeIncident();
+    const { api, engine, timeline } = world.base;
+    const spec = world.jetJob("a")?.spec;
+    perform(world, deleteJetJob("a"));
+    await within(world, 120, () => !world.jetJob("a"));
+    await timeline.advance(120_000);
+    await meanwhile(world);
+    const appliedAt = timeline.now;
+    api.create("person", jetJobResource, { metadata: { name: "a" }, spec } as StoredObject);
+    await within(world, 300, () => engine.largest?.jobs.named("a")?.status === "RUNNING");
+    return (timeline.now - appliedAt) / 1_000;
+  }
+
+  async function splitAndMerge(world: JobWorld): Promise<void> {
+    const { engine } = world.base;
+    const addresses = engine.joined.map(({ address }) => address);
+    splitNetwork(engine, [addresses.slice(0, 2), addresses.slice(2)]);
+    await within(world, 120, () => engine.subclusters.length === 2);
+    healNetwork(engine);
+    await within(world, 600, () => engine.subclusters.length === 1 && engine.joined.length === 3);
+  }
+
+  test("is resumed at once by the members that it left", async () => {
+    expect(await secondsUntilResumed(() => {})).toBeLessThan(20);
+  });
+
+  test.each([
+    ["a split that no JetJob saw", splitAndMerge],
+    ["a change of the leading operator", ({ base }: JobWorld) => base.replaceOperator(0)],
+  ])("waits for the members to settle after %s", async (_, meanwhile) => {
+    expect(await secondsUntilResumed(meanwhile)).toBeGreaterThanOrEqual(60);
   });
 });

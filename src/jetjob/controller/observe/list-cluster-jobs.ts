@@ -3,12 +3,14 @@
  * confirmed, and for how long the members have been the same.
  */
 
+import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
 import type { MemberTarget, JobDetails as RawDetails } from "../../../engine/jobs/client.ts";
 import { confirmJobList, type JobListHistory } from "../../../engine/jobs/confirm-job-list-is-complete.ts";
 import type { Job, JobsAndMembers } from "../../../engine/jobs/list-jobs.ts";
 import { type Answer, known, unknown } from "../../../engine/known-or-unknown.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
 import { majorityOf } from "../../../hazelcast/majority-arithmetic.ts";
+import { splitKey } from "../../../kube/resource-types.ts";
 import { createSemaphore, type Semaphore } from "../../../lib/semaphore.ts";
 import type { JobControllerDependencies } from "../dependencies.ts";
 import { jobListTiming } from "../timing.ts";
@@ -56,25 +58,25 @@ interface ClusterMemory {
   /** The number of lists that have timed out. Each makes the next list begin with other members. */
   timeouts: number;
   history?: JobListHistory | undefined;
+  /** It outlives the last JetJob, so that one that is applied again need not wait for the members to settle. */
   stable?: { readonly members: string; readonly since: number } | undefined;
 }
 
 export interface ClusterJobLister {
   list(request: ListRequest, signal: AbortSignal): Promise<Answer<NamedJobs>>;
+  /** Called when a cluster has no JetJob left. */
   forget(clusterKey: string): void;
 }
 
 export function createClusterJobLister(deps: JobControllerDependencies): ClusterJobLister {
   const clusters = new Map<string, ClusterMemory>();
   return {
-    forget: (clusterKey) => void clusters.delete(clusterKey),
+    forget(clusterKey) {
+      clusters.set(clusterKey, createMemory(clusters.get(clusterKey)?.stable));
+      for (const [key, { lists }] of clusters) if (lists === 0 && !showsUnseenChanges(deps, key)) clusters.delete(key);
+    },
     async list(request, signal) {
-      const memory: ClusterMemory = clusters.get(request.clusterKey) ?? {
-        turn: createSemaphore(1),
-        lists: 0,
-        timeouts: 0,
-        details: new Map(),
-      };
+      const memory = clusters.get(request.clusterKey) ?? createMemory(undefined);
       clusters.set(request.clusterKey, memory);
       const listsBefore = memory.lists;
       const release = await memory.turn.acquire(signal);
@@ -96,6 +98,19 @@ export function createClusterJobLister(deps: JobControllerDependencies): Cluster
       }
     },
   };
+}
+
+function createMemory(stable: ClusterMemory["stable"]): ClusterMemory {
+  return { turn: createSemaphore(1), lists: 0, timeouts: 0, details: new Map(), stable };
+}
+
+/**
+ * Whether two equal lists of members prove that nothing changed while nobody listed them. A member gets a new UUID when
+ * it restarts or merges after a split, but one that restarts from its own volume keeps the old one.
+ */
+function showsUnseenChanges({ caches }: JobControllerDependencies, clusterKey: string): boolean {
+  const cluster = caches.jetClusters.get(...splitKey(clusterKey));
+  return cluster !== undefined && !keepsStateOnMemberVolumes({ cluster });
 }
 
 async function listAgain(

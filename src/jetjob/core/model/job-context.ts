@@ -42,10 +42,10 @@ export function timeOf({ now }: Pick<JobObservation, "now">): string {
 
 /**
  * Returns the time that has passed since `time` while the cluster was available. It starts again after each
- * interruption, so that a deadline does not expire because of the cluster or an operator restart.
+ * interruption, so that a deadline does not expire because of the cluster, an operator restart or a deleted JetJob.
  */
-export function availableMillisSince({ now, engine }: JobContext, time: string): number {
-  return now - Math.max(Date.parse(time), engine.stableSince);
+export function availableMillisSince({ now, engine, jetJob }: JobContext, time: string): number {
+  return now - Math.max(Date.parse(time), engine.stableSince, Date.parse(jetJob.metadata.creationTimestamp ?? time));
 }
 
 /** A rollback whose jar was overwritten continues as a new revision, for which this is false. */

@@ -21,7 +21,7 @@ import {
   unavailable,
 } from "../job-fixture.ts";
 import { advance, commands, run, runUntil, settle } from "../run-planner.ts";
-import { edited, engineUpgrade, failing, prepared, rolledBack, stable, upgraded } from "../situations.ts";
+import { edited, engineUpgrade, failing, prepared, rolledBack, stable, upgraded, verifying } from "../situations.ts";
 
 const retain = { spec: { deletionPolicy: "Retain" } } as const;
 const prune = { metadata: deleted };
@@ -360,4 +360,13 @@ describe("the past of a deleted JetJob", () => {
     expect(warnings(appliedAgain(settle(withSink, prune), empty))).toEqual([]);
     expect(warnings(edit(withSink, prune, { engine: { jobs: [] } }))).toEqual(["TransactionsMayRemain"]);
   });
+});
+
+test("the time without a JetJob does not count toward the deadline of a rollout, although the members were the same", () => {
+  const dayLater = edit(verifying, { seconds: 86_400 });
+  const creationTimestamp = new Date(dayLater.now).toISOString();
+  const returned = edit(dayLater, { metadata: { creationTimestamp } });
+  expect(nextStep(returned)).toBe("wait Verifying");
+  expect(nextStep(edit(returned, { seconds: 700 }))).toBe(nextStep(dayLater));
+  expect(nextStep(dayLater)).not.toBe("wait Verifying");
 });
