@@ -905,7 +905,7 @@ spec:
                   maxLength: 128
                 jobStatus:
                   type: string
-                  description: Job status as Hazelcast reports it, such as RUNNING, or UNKNOWN if the cluster cannot be queried.
+                  description: Job status as Hazelcast reports it, such as RUNNING. The operator adds CANCELED, and UNKNOWN if the cluster cannot be queried.
                   maxLength: 128
                 jobId:
                   type: string

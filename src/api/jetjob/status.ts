@@ -116,7 +116,10 @@ export const status = z
       .describe(`One of ${jobPhases.join(", ")}.`)
       .exactOptional(),
     jobStatus: shortText()
-      .describe("Job status as Hazelcast reports it, such as RUNNING, or UNKNOWN if the cluster cannot be queried.")
+      .describe(
+        "Job status as Hazelcast reports it, such as RUNNING. " +
+          "The operator adds CANCELED, and UNKNOWN if the cluster cannot be queried.",
+      )
       .exactOptional(),
     jobId: shortText().describe("Hazelcast job ID of the current revision.").exactOptional(),
     revision: amount().describe("Number of the revision that runs or ran last.").exactOptional(),

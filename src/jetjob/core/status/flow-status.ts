@@ -98,8 +98,8 @@ function flowState(inputs: ProgressInputs, { itemsIn, quietMillis, kafkaLag }: J
   const lastReader = inputs.observation.jetJob.status?.flow?.lastInputRevision;
   const expectsInput = lastReader !== undefined && lastReader !== inputs.ledger.job?.revision.number;
   const wasQuiet = previous?.state === "Idle" || (expectsInput && previous?.state === "NoInput");
-  // A job that had input and has just been upgraded, resumed or unblocked may not have been counted yet.
-  if (lastReader !== undefined && !wasQuiet && quietMillis < firstInputMillis) return undefined;
+  // The input of a job that has just been started, resumed or unblocked may not have been counted yet.
+  if (!wasQuiet && quietMillis < firstInputMillis) return undefined;
   return expectsInput && (previous?.state === "NoInput" || quietMillis >= firstInputMillis) ? "NoInput" : "Idle";
 }
 

@@ -45,7 +45,7 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
   const skipped = skippedRecords(job);
   const isEnding = jetJob.metadata.deletionTimestamp !== undefined && jetJob.spec.deletionPolicy !== "Orphan";
   const lock = isEnding ? undefined : ledger.rollout?.lock;
-  const jobStatus = owned?.status ?? (ledger.job?.completed ? "COMPLETED" : ledger.job && "UNKNOWN");
+  const jobStatus = describeJobStatus(ledger, owned);
   return {
     observedGeneration: jetJob.metadata.generation ?? 0,
     phase,
@@ -69,6 +69,12 @@ export function buildJobStatus(observation: JobObservation, step: JobStep): JetJ
     ...(acceptance !== undefined && { acceptance }),
     conditions: jobConditions({ ...inputs, step, phase, blocker, flow }),
   };
+}
+
+/** The engine reports a canceled job as FAILED, and every upgrade cancels one. */
+function describeJobStatus({ job }: JobLedger, owned: EngineJob | undefined): string | undefined {
+  if (owned) return owned.status === "FAILED" && owned.wasCanceled ? "CANCELED" : owned.status;
+  return job?.completed ? "COMPLETED" : job && "UNKNOWN";
 }
 
 /** What the planner waits for comes first. An effect may be the repair of a blocked job, so it is not reported as blocked. */

@@ -68,8 +68,13 @@ describe("a healthy job", () => {
   });
 
   test("stays Ready without input", () => {
-    expect(watch(stable, 3_600, silent).states).toEqual(["Running Idle"]);
-    expect(watch(unguarded, 3_600, silent).writes).toHaveLength(1);
+    expect(watch(stable, 3_600, silent).states).toEqual(["Running undefined", "Running Idle"]);
+    expect(watch(unguarded, 3_600, silent).writes).toHaveLength(2);
+  });
+
+  test("is not called Idle if its first sample comes before its first input", () => {
+    const { states } = watch(stable, 90, (second) => (second <= 20 ? silent(second) : flowing(second)));
+    expect(states).toEqual(["Running undefined", "Running Flowing"]);
   });
 
   test("becomes Idle when its input ends, and stays so after an operator restart", () => {
@@ -93,7 +98,7 @@ describe("a healthy job", () => {
   test("gets a warning if it reads nothing although the last revision did", () => {
     const upgradeAfter = (counts: Counts) =>
       watch(edit(upgraded, { status: statusOf(watch(stable, 20, counts).last) }), 90, silent);
-    expect(upgradeAfter(silent).states).toEqual(["Running Idle"]);
+    expect(upgradeAfter(silent).states).toEqual(["Running undefined", "Running Idle"]);
     const { last, states } = upgradeAfter(flowing);
     expect(states).toEqual(["Running undefined", "Running NoInput"]);
     expect(watch(publish(last, operatorRestart), 90, silent).writes).toEqual([]);
@@ -103,8 +108,9 @@ describe("a healthy job", () => {
 
 describe("a job that reads Kafka", () => {
   test("shows its lag, and causes no further write while it is idle", () => {
-    const { writes } = watch(unguarded, 3_600, silent, 0);
-    expect(writes.map(({ flow }) => flow?.items?.kafkaLag)).toEqual([[{ source: "source", records: 0 }]]);
+    const { writes, last } = watch(unguarded, 90, silent, 0);
+    expect(writes[0]?.flow?.items?.kafkaLag).toEqual([{ source: "source", records: 0 }]);
+    expect(watch(last, 3_600, silent, 0).writes).toEqual([]);
   });
 
   test("publishes the beginning and the end of a backlog within half a minute, but no small change", () => {

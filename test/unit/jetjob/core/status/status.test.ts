@@ -53,6 +53,13 @@ test("suggests the log of a failed preparation, but not that of a failed copy, w
   expect(statusOf(blocked("CopyFailed")).blockedBy?.[0]).not.toHaveProperty("command");
 });
 
+test("a healthy upgrade reports its old job as CANCELED, and only a job that has failed as FAILED", () => {
+  const statuses = run(edited).map((observation) => statusOf(observation).jobStatus);
+  expect(statuses).toContain("CANCELED");
+  expect(statuses).not.toContain("FAILED");
+  expect(statusOf(edit(stable, { job: { status: "FAILED", details: undefined } })).jobStatus).toBe("FAILED");
+});
+
 describe("the phase and the conditions", () => {
   const deploying = runUntil("wait Verifying", created);
   test.each<readonly [string, JobObservation, string]>([
