@@ -110,6 +110,23 @@ groups:
           description: >-
             It expires in {{ $value | humanizeDuration }}. After that, members and clients cannot connect. The TlsInEffect
             condition shows the cause, unless the cluster is paused.
+      - alert: JetClusterOwnCertificateExpiring
+        # A certificate may be valid for hours or for years, so the limit is a third of the time for which it has been in
+        # use, and at most ten days. cert-manager renews when half of that time is left.
+        expr: >-
+          min by (namespace, name) (jetcluster_member_tls_secret_expiry_timestamp_seconds) == 0
+          or min by (namespace, name) (jetcluster_member_tls_secret_expiry_timestamp_seconds) - time()
+          < 3600 / 3 * count_over_time((
+          min by (namespace, name) (jetcluster_member_tls_secret_expiry_timestamp_seconds)
+          == min by (namespace, name) (jetcluster_member_tls_secret_expiry_timestamp_seconds @ end()))[30d:1h])
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Your certificate for JetCluster {{ $labels.namespace }}/{{ $labels.name }} expires soon or is unusable.
+          description: >-
+            Renew the Secret in `spec.tls.secretName`, or the CA in `spec.tls.caBundle`. Without it, clients that trust only
+            your CA cannot connect. The TlsInEffect condition shows the expiry or the cause.
       - alert: JetClusterRefusesConnections
         expr: sum by (namespace, name) (increase(jetcluster_member_tls_refusals[15m])) > 10
         for: 20m
@@ -119,7 +136,7 @@ groups:
           summary: JetCluster {{ $labels.namespace }}/{{ $labels.name }} keeps refusing connections.
           description: >-
             A caller has no valid certificate. The lines with `event=refused` in the members' logs have its address and the
-            reason.
+            reason. If the address is that of a member, the caller is a job, and the TlsInEffect condition has the remedy.
       - alert: JetClusterSnapshotsIncomplete
         expr: jetcluster_job_snapshots{state="Incomplete"} > 0
         for: 5m

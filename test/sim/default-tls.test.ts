@@ -111,6 +111,50 @@ test("listed clients are refused on an open network, and admitted once it enforc
   expect(admitting(world)).toBe(3);
 });
 
+test("listed clients are refused within a minute if the silence was only a lost probe", async () => {
+  const world = startedWorld("drops", listing);
+  await until(world, (now) => admitting(now) > 0);
+  Object.assign(world.plugin ?? {}, { behavior: "ignores" });
+  await world.timeline.advance(60_000);
+  expect([ready(world)?.reason, admitting(world)]).toEqual(["ClientsNeedCertificates", 0]);
+});
+
+test("a network that opens later cuts listed clients off without a restart, until it closes again", async () => {
+  const world = startedWorld("drops", listing);
+  await until(world, isReady);
+  await world.timeline.advance(120_000);
+  const pods = world.pods.map(({ metadata }) => metadata.uid);
+  Object.assign(world.plugin ?? {}, { behavior: "ignores" });
+  await until(world, (now) => ready(now)?.reason === "ClientsNeedCertificates" && admitting(now) === 0);
+  Object.assign(world.plugin ?? {}, { behavior: "drops" });
+  await until(world, (now) => ready(now)?.reason === "Ready");
+  expect([admitting(world), world.pods.map(({ metadata }) => metadata.uid)]).toEqual([3, pods]);
+});
+
+test("AllowPlainClients brings the clients back if a rule that the operator cannot read opens the tested port", async () => {
+  const world = startedWorld("drops", listing);
+  await until(world, isReady);
+  Object.assign(world.plugin ?? {}, { behavior: "overruled" });
+  await until(world, (now) => admitting(now) === 0);
+  edit({ tls: { mode: "AllowPlainClients" } }).act(world);
+  await world.timeline.advance(10_000);
+  expect(admitting(world)).toBe(3);
+  await world.timeline.advance(300_000);
+  expect([ready(world)?.reason, admitting(world)]).toEqual(["PolicyNotEnforced", 3]);
+});
+
+test("a plugin that protects new pods late cuts no client off in a rolling update", async () => {
+  const world = startedWorld("late", listing);
+  await until(world, isReady);
+  edit({ jvm: { options: ["-Dedited=true"] } }).act(world);
+  await until(world, isReady);
+  await world.timeline.advance(60_000);
+  expect([admitting(world), world.events.filter(({ reason }) => reason === "ClientsNeedCertificates")]).toEqual([
+    3,
+    [],
+  ]);
+});
+
 test("clients are admitted when they are listed, also after an operator restart, and refused when the list is empty", async () => {
   const world = startedWorld("drops", smallest);
   await until(world, isSteady);

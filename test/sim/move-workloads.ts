@@ -99,7 +99,7 @@ export const moveWorkloads: readonly Workload[] = [
       }),
       ...jobs,
       edit({ version: "5.9.0" }, { when: allJobsRun }),
-      edit({ allowUntestedVersion: "5.9" }, { when: isRefusedAs("UntestedVersion") }),
+      edit({ allowUntestedVersion: "5.9", tls: { mode: "Required" } }, { when: isRefusedAs("UntestedVersion") }),
       edit({ version: "5.7.0" }, { when: isRefusedAs("RestartWaits") }),
     ],
   },

@@ -104,7 +104,7 @@ export const warningReasons = {
   },
   ClientsNeedCertificates: {
     meaning:
-      "The network ignores NetworkPolicies, so the members refuse the clients in `spec.network.clients` unless they have a certificate.",
+      "The network ignores NetworkPolicies, or its test has failed, so the members refuse clients unless they have a certificate.",
     advice:
       "[Give them certificates](security.md#connecting-a-client), or [turn on the enforcement](install.md#supported-versions).",
   },
@@ -239,9 +239,11 @@ export const warningReasons = {
       "change needs no stop. You can scale back afterwards.",
   },
   PlainClientsConnected: {
-    meaning: "`spec.tls.mode` is `Required`, but clients without TLS are still admitted, because some are connected.",
+    meaning:
+      "`spec.tls.mode` is `Required`, but clients without TLS are still admitted, because some are connected or a proxy forwards them to `127.0.0.1`.",
     advice:
-      "[Give them certificates](security.md#connecting-a-client), or stop them. `status.tls.plainClients` has their addresses.",
+      "[Give them certificates](security.md#connecting-a-client), or stop them. `status.tls.plainClients` has their addresses. " +
+      "For a proxy, see [Who is admitted](../reference/member-tls.md#who-is-admitted).",
   },
   SecretChanged: {
     meaning: "A value in `spec.config.secrets` changed after the members started.",

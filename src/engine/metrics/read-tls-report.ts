@@ -1,4 +1,4 @@
-import { secretProblems, type TlsReport } from "../../hazelcast/agent/tls-report.ts";
+import { loopbackCallers, secretProblems, type TlsReport } from "../../hazelcast/agent/tls-report.ts";
 import { podAddressPolicy } from "../allowed-address-policy.ts";
 import { type MemberTarget, requester } from "../jobs/client.ts";
 import { newestMetrics } from "../protocol/messages/member-metrics.ts";
@@ -28,6 +28,7 @@ const metricNames = [
   "tlsSecretProblem",
   "tlsPlainClient",
   "tlsRefusals",
+  "tlsLoopback",
 ];
 
 function parseTlsReport(blob: Buffer): TlsReport | undefined {
@@ -45,5 +46,7 @@ function parseTlsReport(blob: Buffer): TlsReport | undefined {
     refusals: named("tlsRefusals")
       .filter(({ subject }) => subject !== "Closed")
       .reduce((sum, { value }) => sum + value, 0),
+    hasRefusedPlainText: named("tlsRefusals").some(({ subject, value }) => subject === "PlainText" && value > 0),
+    loopback: loopbackCallers[named("tlsLoopback")[0]?.value ?? -1],
   };
 }

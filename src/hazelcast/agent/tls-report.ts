@@ -2,6 +2,9 @@
 export const secretProblems = ["Missing", "Unreadable", "Untrusted", "Expired", "WrongNames"] as const;
 export type SecretProblem = (typeof secretProblems)[number];
 
+/** Who gets in without TLS from and to 127.0.0.1. `Everyone`: a proxy forwards the pod's traffic there. The metric counts from 0. */
+export const loopbackCallers = ["Nobody", "Local", "Everyone"] as const;
+
 /** What a member with TLS reports in its metrics (src/tls/jettls/member/TlsMetrics.java). */
 export interface TlsReport {
   /** The generation of the settings that the member has applied to all its connections. */
@@ -16,4 +19,8 @@ export interface TlsReport {
   readonly plainClients: readonly string[];
   /** The number of connections that the member has refused since its start, without the planned refusals of a stop or a restore. */
   readonly refusals: number;
+  /** Whether one of those refusals was for plain text. */
+  readonly hasRefusedPlainText?: boolean;
+  /** Older agents do not report it. */
+  readonly loopback?: (typeof loopbackCallers)[number] | undefined;
 }

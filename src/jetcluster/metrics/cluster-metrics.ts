@@ -117,8 +117,17 @@ const metricDefinitions: readonly MetricDefinition[] = [
   ),
   defineMetric(
     "tls_expiry_timestamp_seconds",
-    "Unix time at which the cluster's first certificate expires, unless it is renewed. Needs TLS.",
+    "Unix time at which the first of the operator's certificates for the cluster expires, unless it is renewed. Needs TLS.",
     (c) => singleSample(c.tlsExpiresAtMillis && c.tlsExpiresAtMillis / 1_000),
+  ),
+  defineMetric(
+    "member_tls_secret_expiry_timestamp_seconds",
+    "Unix time at which the certificate from `spec.tls.secretName` expires for each member, or 0 if the member has no usable one. Read every five minutes.",
+    (c) =>
+      [...(c.tlsReports ?? [])]
+        .filter(([, { secretExpiresAt, secretProblem }]) => (secretExpiresAt ?? secretProblem) !== undefined)
+        .map(([member, { secretExpiresAt = 0 }]) => [{ member }, secretExpiresAt / 1_000]),
+    ["member"],
   ),
   defineMetric(
     "member_tls_refusals",

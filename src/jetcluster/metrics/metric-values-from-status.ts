@@ -1,5 +1,6 @@
 import type { JetCluster, JetClusterStatus } from "../../api/jetcluster/jet-cluster.ts";
 import { hasNotice } from "../../api/reasons/cluster-notices.ts";
+import type { TlsReport } from "../../hazelcast/agent/tls-report.ts";
 import type { SourceLag } from "../../hazelcast/kafka/kafka-lag.ts";
 
 /** The data from which the metrics of one JetCluster are computed. The controller records it after each reconcile. */
@@ -41,7 +42,9 @@ export interface ClusterFacts {
   readonly heaps?: NonNullable<JetClusterStatus["memory"]>["members"] | undefined;
   readonly tlsExpiresAtMillis?: number;
   /** By pod. They are not in the status, which would otherwise change with every refusal. */
-  readonly tlsReports?: ReadonlyMap<string, { readonly refusals: number }> | undefined;
+  readonly tlsReports?:
+    | ReadonlyMap<string, Pick<TlsReport, "refusals" | "secretExpiresAt" | "secretProblem">>
+    | undefined;
   readonly blockedBy: readonly string[];
   readonly jobs: Readonly<Record<string, number>>;
   /** The number of jobs with large state, by snapshot completeness. */

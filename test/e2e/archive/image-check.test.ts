@@ -13,6 +13,8 @@ let operator: Release;
 let cluster: TestedCluster;
 
 const spec = { replicas: 1, ...archiveModeSpec({ "jet-e2e/client": "yes" }), ...disposableSpec };
+/** The members admit the listed clients already, so this mode changes nothing for them. */
+const tls = { mode: "AllowPlainClients" };
 const applyVersion = (version: string, more = {}) =>
   cluster.apply({ ...spec, ...more, version, image: { pullPolicy: "Never" } });
 const memberUids = async () => (await cluster.pods()).map(({ metadata }) => metadata.uid);
@@ -37,12 +39,12 @@ test("an untested version and one without an image stop nothing, and the correct
 
   await applyVersion("5.99.0");
   await cluster.waitFor("the untested version", (now) => condition(now, "Stalled")?.reason === "UntestedVersion");
-  await applyVersion("5.99.0", { allowUntestedVersion: "5.99" });
+  await applyVersion("5.99.0", { allowUntestedVersion: "5.99", tls });
   const refused = await cluster.waitFor("the refusal", (now) => condition(now, "Stalled")?.reason === "RestartWaits");
   expect(condition(refused, "Stalled")?.message).toEqual(naming("5.99.0", "spec.version"));
   expect(await memberUids()).toEqual(before);
 
-  await applyVersion("5.7.0");
+  await applyVersion("5.7.0", { tls });
   await cluster.waitFor("the new version", ({ status }) => status?.version === "5.7.0");
   await cluster.ready(1);
 }, 900_000);

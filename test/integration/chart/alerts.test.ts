@@ -66,6 +66,8 @@ const operationAge = (operation: string, seconds: number) => ({
   [`jetcluster_operation_age_seconds{${orders},operation="${operation}"}`]: seconds,
   [`jetcluster_operation_step_age_seconds{${orders},operation="${operation}"}`]: seconds,
 });
+const ownExpiry = `jetcluster_member_tls_secret_expiry_timestamp_seconds{${orders},member="orders-0"}`;
+const ownCertificate = (expirySeconds: number) => ({ [ownExpiry]: expirySeconds });
 const notReady = { [`jetcluster_condition{${orders},condition="Ready",status="True"}`]: 0 };
 
 /**
@@ -130,6 +132,9 @@ test.each<[string, Record<string, Value>, string[]]>([
     { [`jetcluster_tls_expiry_timestamp_seconds{${orders}}`]: 170 * 86_400 },
     ["JetClusterCertificateExpiring"],
   ],
+  ["the user's certificate for one day raises none", ownCertificate(86_400), []],
+  ["the user's certificate that is not renewed", ownCertificate(71 * 60), ["JetClusterOwnCertificateExpiring"]],
+  ["the user's certificate that is unusable", ownCertificate(0), ["JetClusterOwnCertificateExpiring"]],
   ["earlier refusals raise none", { [`jetcluster_member_tls_refusals{${orders},member="orders-0"}`]: 500 }, []],
   [
     "a caller that keeps being refused",
@@ -294,6 +299,25 @@ test("each dashboard query about JetJobs or load signals has a result for the me
     })),
     Object.fromEntries((await exportedNames()).map((name) => [`${name}{${fraud}}`, 1])),
   );
+});
+
+test("the alert for the user's certificate follows its lifetime", async () => {
+  const hour = 3_600;
+  const alert = rules.groups.flatMap((group) => group.rules).find(({ expr }) => expr.includes("secret_expiry"));
+  // A certificate for a year is replaced by ones for a day, which are renewed every 16 hours until the 64th.
+  const values = [365 * 24, 40, 56, 72, 88].map((expiry) => `${expiry * hour}+0x191`).join(" ");
+  const input_series = [{ series: ownExpiry, values: `${values} ${88 * hour}+0x96` }];
+  const promql_expr_test = [31, 47, 63, 79, 84].map((hours) => ({
+    expr: `count(${alert?.expr})`,
+    eval_time: `${hours}h50m`,
+    exp_samples: hours < 80 ? [] : [{ labels: "{}", value: 1 }],
+  }));
+  const file = join(directory, "lifetime.test.yaml");
+  writeFileSync(
+    file,
+    stringify({ evaluation_interval: "5m", tests: [{ interval: "5m", input_series, promql_expr_test }] }),
+  );
+  expect(await run([programs.promtool, "test", "rules", file])).toContain("SUCCESS");
 });
 
 test("expectFiring fails on an unexpected or missing alert", async () => {

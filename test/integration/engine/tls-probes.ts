@@ -35,7 +35,7 @@ export async function ask(member: TestMember, request: string, tls?: ConnectionO
 
 const metricNames = [
   ...["tlsMode", "tlsGeneration", "tlsCertificateExpiry", "tlsFilesRejected", "tlsAdmissions", "tlsRefusals"],
-  ...["tlsPlainMembers", "tlsPlainClients", "tlsPlainClient", "tlsSecretExpiry", "tlsSecretProblem"],
+  ...["tlsPlainMembers", "tlsPlainClients", "tlsPlainClient", "tlsSecretExpiry", "tlsSecretProblem", "tlsLoopback"],
 ];
 const request = requester(podOrLoopbackAddresses(), {
   connectMillis: 5_000,

@@ -81,6 +81,10 @@ describe.each(enginesToTest())("on %s", (version) => {
     );
   });
 
+  test("a job connects to its own cluster with the member's files", async () => {
+    expect(await member.command(`ownClusterClient ${member.address.host} ${files.path} ${memberUri}`)).toBe("3");
+  });
+
   test("the launcher connects with its certificate", async () => {
     const { path } = await clientFiles("launcher");
     const classPath = [await engineClassPath(version), tlsJarPath, join(tlsJarPath, "../launcher.jar")].join(":");
@@ -130,6 +134,7 @@ describe.each(enginesToTest())("on %s", (version) => {
     }
     await soon(() => readTlsMetrics(member, operator)).toMatchObject({
       tlsMode: 3,
+      tlsLoopback: 1,
       tlsPlainMembers: 0,
       tlsPlainClients: 0,
       "tlsRefusals MemberProtocol": 2,

@@ -109,7 +109,7 @@ export const memberReasons = {
       "`spec.version` is newer than the engines that the operator was tested with. No member has been stopped for it.",
     advice:
       "Use a tested version, or upgrade the operator. To run it [without the operator's patches](limits.md#untested-engine-versions), " +
-      "set `spec.allowUntestedVersion`.",
+      "set `spec.allowUntestedVersion`, and `spec.tls.mode` if the cluster has TLS by default.",
   },
   ViewsDiffer: {
     resolution: "Transient",

@@ -31,7 +31,7 @@ export interface MemberPortState extends WorkOwner {
   awaitsNetworkVerdict?: boolean;
   /** Whether the user's own NetworkPolicies decide if clients are expected. */
   needsClientPolicies?: boolean;
-  /** Whether the members refuse clients without TLS because of an earlier test. `Closed` then admits those for good. */
+  /** Whether the members refuse clients without TLS because of an earlier test. `Closed` then admits those. */
   wasFoundOpen?: boolean;
   memberPortTest?: MemberPortTest | undefined;
 }
@@ -121,10 +121,16 @@ async function runProbe(deps: Dependencies, state: MemberPortState, test: Member
     const mayRetry = deps.elapsed() - (test.answeredSince ?? 0) < 2 * confirmationMillis;
     return mayRetry || before === "Open" ? before : "Untested";
   });
-  test.dueAt = deps.elapsed() + (test.hasMissedAnswer ? 0 : retestMillis[test.verdict]);
+  // A single silence may be a lost probe, so the test continues until the port has stayed silent.
+  const pace = test.verdict === "Closed" && !hasStayedSilent(deps, test) ? "Testing" : test.verdict;
+  test.dueAt = deps.elapsed() + (test.hasMissedAnswer ? 0 : retestMillis[pace]);
   const matters = state.awaitsNetworkVerdict || test.verdict === "Open";
   const hasChanged = (test.verdict !== before && matters) || (test.hasClientPolicy ?? false) !== hasClientPolicy;
   if (hasChanged && !state.lifetime.aborted) deps.onChange(state.key);
+}
+
+function hasStayedSilent({ elapsed }: Dependencies, { silentSince }: MemberPortTest): boolean {
+  return silentSince !== undefined && elapsed() - silentSince >= confirmationMillis;
 }
 
 async function judge(deps: Dependencies, state: MemberPortState, test: MemberPortTest): Promise<NetworkVerdict> {
@@ -138,8 +144,9 @@ async function judge(deps: Dependencies, state: MemberPortState, test: MemberPor
     if (test.hasMissedAnswer) return test.verdict;
     test.answeredSince = undefined;
     test.silentSince ??= deps.elapsed();
-    if (state.wasFoundOpen && deps.elapsed() - test.silentSince < confirmationMillis) return "Testing";
-    if (state.needsClientPolicies)
+    const isCertain = hasStayedSilent(deps, test);
+    if (state.wasFoundOpen && !isCertain) return "Testing";
+    if (state.needsClientPolicies && (isCertain || test.hasClientPolicy === undefined))
       test.hasClientPolicy = mayAdmitClients(await listUserPolicies(deps, namespace, state.lifetime), { ...test, pod });
     return "Closed";
   }

@@ -166,13 +166,13 @@ async function synchronize(pass: Pass): Promise<TlsFacts | undefined> {
   const { configMap, record } = findRecord(deps, context);
   const authority = memory.keyProblem === undefined ? memory.access?.authority : undefined;
   const reports = await readReports(pass, record);
-  const before = { record, reports, hasAuthority: authority !== undefined, problem: memory.keyProblem };
+  const network = deps.testsNetwork ? verdictOfAnsweringMember(state, context) : "Inconclusive";
+  const before = { record, reports, network, hasAuthority: authority !== undefined, problem: memory.keyProblem };
   if (!authority || !mayWrite(context, record)) return before;
   memory.quietSince = nextQuietSince(context, before, memory.quietSince);
   const settings = nextTlsSettings(context, before, {
     authority: authority.certificate,
     quietSince: memory.quietSince,
-    network: deps.testsNetwork ? verdictOfAnsweringMember(state, context) : "Inconclusive",
     hasClientPolicy: state.memberPortTest?.hasClientPolicy,
   });
   // The kubelet updates none of a member's TLS files while its Secret is missing.

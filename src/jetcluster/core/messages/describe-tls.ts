@@ -26,19 +26,34 @@ export function disableTls({ metadata }: JetCluster): Remedy<never> {
   return { action: "turn TLS off, so that only the NetworkPolicy protects the members", command, role: "LastResort" };
 }
 
-/** The ways in for the clients in `spec.network.clients`, on a network that ignores policies. */
-export function admitListedClients({ metadata }: JetCluster): Remedy<never>[] {
+const networkTestResults = {
+  Open: {
+    finding: "the network ignores NetworkPolicies",
+    action: "turn on the network plugin's enforcement of NetworkPolicies",
+  },
+  Untested: {
+    finding: "the network test has failed",
+    action: "check that the cluster's NetworkPolicy exists, and that the operator can list NetworkPolicies",
+  },
+};
+
+/** Says why the default refuses the clients that a NetworkPolicy admits, and how they get in. */
+export function clientsNeedCertificates({ metadata }: JetCluster, result: keyof typeof networkTestResults) {
+  const { finding, action } = networkTestResults[result];
   const patch = (tls: object) => patchCommand(metadata, { tls });
-  return [
+  const remedies: Remedy<never>[] = [
     {
       action: "name each client and give it its Secret",
       command: patch({ mode: "Required", clients: [{ name: "app" }] }),
     },
-    { action: "turn on the network plugin's enforcement of NetworkPolicies" },
+    { action },
     {
-      action: "admit clients without TLS, which lets any pod read the data and run code on the members",
+      action:
+        "admit clients without TLS, which on an open network lets any pod read the data and run code on the members",
       command: patch({ mode: "AllowPlainClients" }),
       role: "LastResort",
     },
   ];
+  const observed = `${finding}, so clients need a certificate`;
+  return { check: "ClientsNeedCertificates", observed, needed: "clients with a certificate", remedies } as const;
 }

@@ -105,8 +105,11 @@ final class Gate implements Filter {
         if (isMemberProtocol(start) && !health.isRecognized()) {
             return Admission.PLAIN_MEMBER;
         }
-        boolean isForwarded = isLocalhost(link.remoteAddress()) && isLocalhost(link.localAddress());
-        return isForwarded && gates.admitsLoopback ? Admission.LOOPBACK : Admission.PLAIN_CLIENT;
+        return looksLikePortForward() && gates.admitsLoopback ? Admission.LOOPBACK : Admission.PLAIN_CLIENT;
+    }
+
+    boolean looksLikePortForward() {
+        return isLocalhost(link.remoteAddress()) && isLocalhost(link.localAddress());
     }
 
     /** A mesh's proxy forwards strangers from other addresses of the loopback range, such as 127.0.0.6. */

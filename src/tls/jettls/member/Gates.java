@@ -36,6 +36,7 @@ final class Gates {
 
     private final long maxAnonymous;
     private volatile Settings enforced;
+    private volatile boolean isBehindProxy;
 
     Gates(MemberFiles files, AuditLog audit, long heapBytes) {
         this.files = files;
@@ -50,6 +51,11 @@ final class Gates {
     /** Returns the settings against which all open connections have been checked. */
     Settings enforced() {
         return enforced;
+    }
+
+    /** The operator dials the pod's address. If it arrives like a port-forward, so does every stranger. */
+    boolean isBehindProxy() {
+        return isBehindProxy;
     }
 
     Set<Gate> admitted() {
@@ -99,6 +105,9 @@ final class Gates {
                 anonymous.add(gate);
             }
             admitted.add(gate);
+        }
+        if (gate.admission().identity().equals(files.settings().operator)) {
+            isBehindProxy = gate.looksLikePortForward();
         }
         audit.admitted(gate.link, gate.admission());
     }

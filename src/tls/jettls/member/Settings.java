@@ -38,6 +38,8 @@ final class Settings {
     final Mode mode;
     final boolean admitsPlainClients;
     final Trust trust;
+    /** The operator's URI, which differs from the members' only in its last segment. */
+    final String operator;
     /** OPEN, CLOSED, or the ID of the only cluster that admits the gated callers. */
     final String gate;
     /** These are allowed even if the other keys leave them out. That is how a closed gate holds for older agents too. */
@@ -56,6 +58,7 @@ final class Settings {
         admitsPlainClients = Boolean.parseBoolean(read(file, "plainClients", "true|false", "true or false"))
                 || gated.contains(PLAIN);
         String member = read(file, "member", "\\S+:\\S+", "one URI");
+        operator = member.substring(0, member.lastIndexOf('/') + 1) + "operator";
         Set<String> clients = readWords(file, "clients");
         gated.stream().filter(caller -> !caller.equals(PLAIN)).forEach(clients::add);
         trust = new Trust(caFile, member, clients);

@@ -22,12 +22,21 @@ final class TlsMetrics {
         UserCertificate user = gates.files.user();
         own.publish("tlsSecretExpiry", Unit.MS, user.expiry.toEpochMilli());
         own.publish("tlsSecretProblem", Unit.ENUM, user.problem.metric);
+        own.publish("tlsLoopback", Unit.ENUM, loopback(gates));
         own.publish("tlsAdmissions", Unit.COUNT, gates.audit.admissions());
         for (Reason reason : Reason.values()) {
             own.withDiscriminator("reason", reason.label)
                     .publish("tlsRefusals", Unit.COUNT, gates.audit.refusals(reason));
         }
         providePlainConnections(gates, own);
+    }
+
+    /** The other side is src/hazelcast/agent/tls-report.ts, which relies on the numbers. */
+    static int loopback(Gates gates) {
+        if (!gates.admitsLoopback) {
+            return 0;
+        }
+        return gates.isBehindProxy() ? 2 : 1;
     }
 
     private static void providePlainConnections(Gates gates, MemberMetrics own) {

@@ -31,6 +31,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code lagBehind replicatedMap} (see {@link OtherStructures}), {@code journal …} (see {@link Journals}), {@code split …} (see {@link Splits}),
  * {@code timedJob name protected autoScaling} (see {@link TimedJob}), {@code memberCount}, {@code disconnect} (closes all connections),
  * {@code stall millis} (see {@link Stall}), {@code replicatedLookup} (see {@link ReplicatedLookup}), {@code negativeDnsSeconds},
+ * {@code ownClusterClient address directory member} (see {@link OwnClusterClient}),
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
  * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
@@ -106,6 +107,8 @@ public final class TestMember {
                 return Stall.nextSnapshot(jet.getHazelcastInstance(), Long.parseLong(command[1]));
             case "lateBackups":
                 return LateBackups.answer(jet, command[1]);
+            case "ownClusterClient":
+                return OwnClusterClient.run(jet, command[1], command[2], command[3]);
             case "replicatedLookup":
                 return ReplicatedLookup.submit(jet);
             case "timedJob":

@@ -42,6 +42,7 @@ class GateTest {
     private static final String SHUTDOWN = "POST /hazelcast/rest/management/cluster/clusterShutdown HTTP/1.1\r\n\r\n";
 
     private static final String HELPER = "jet://shop/orders/helper";
+    private static final String OPERATOR = "jet://shop/orders/operator";
     private static final UUID FIRST = new UUID(1, 1);
     private static final UUID SECOND = new UUID(2, 2);
 
@@ -151,6 +152,22 @@ class GateTest {
         gates = new Gates(gates.files, gates.audit, HEAP_BYTES);
         System.clearProperty("jetoperator.tls.plainLoopback");
         assertEquals("", sendPlain(0, new FakeLink("127.0.0.1", "127.0.0.1"), SHUTDOWN));
+        assertEquals(0, loopbackAfter(OPERATOR, "127.0.0.1"));
+    }
+
+    @Test
+    void onlyTheOperatorsLatestConnectionRevealsAProxy() throws Exception {
+        assertEquals(1, loopbackAfter(CLIENT, "127.0.0.1"));
+        assertEquals(1, loopbackAfter(MEMBER, "127.0.0.1"));
+        assertEquals(2, loopbackAfter(OPERATOR, "127.0.0.1"));
+        assertEquals(2, loopbackAfter(CLIENT, "10.0.0.2"));
+        assertEquals(1, loopbackAfter(OPERATOR, "127.0.0.6"));
+    }
+
+    private int loopbackAfter(String identity, String from) throws Exception {
+        configure("clients=" + OPERATOR + " " + CLIENT);
+        assertEquals("CP2", sendTls(0, new FakeLink(from, "127.0.0.1"), AUTHORITY.issue(identity), "CP2"));
+        return TlsMetrics.loopback(gates);
     }
 
     @Test

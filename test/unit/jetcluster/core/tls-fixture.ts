@@ -3,6 +3,7 @@ import type { TlsStage } from "../../../../src/api/jetcluster/tls-status.ts";
 import type { TlsReport } from "../../../../src/hazelcast/agent/tls-report.ts";
 import type { Observation } from "../../../../src/jetcluster/core/model/observation.ts";
 import { holders, issuedNow } from "../../../../src/jetcluster/core/model/tls/certificate-holders.ts";
+import { withDefaultTls } from "../../../../src/jetcluster/core/model/tls/default-tls.ts";
 import type { TlsFacts } from "../../../../src/jetcluster/core/model/tls/tls-facts.ts";
 import type { TlsRecord } from "../../../../src/jetcluster/core/model/tls/tls-record.ts";
 import { type Case, clusterUid, now, observe } from "./observation-fixture.ts";
@@ -41,6 +42,14 @@ export function observeTls(scenario: TlsCase): Observation & { readonly tls: Tls
     pods,
     tls: { record, hasAuthority: true, reports: new Map(reports), problem: undefined, ...scenario.facts },
   };
+}
+
+/** The same for a cluster whose spec does not mention TLS. */
+export function observeDefaultTls(scenario: Omit<TlsCase, "mode">): ReturnType<typeof observeTls> {
+  const observed = observeTls({ ...scenario, mode: "Required", record: { isWanted: true, ...scenario.record } });
+  const { tls: _, ...spec } = observed.cluster.spec;
+  const traces = { ...observed, cluster: { ...observed.cluster, spec } };
+  return { ...observed, cluster: withDefaultTls(traces, { record: observed.tls.record, mayIssue: true }) };
 }
 
 function buildRecord(observed: Observation, stage: TlsStage, given: Partial<TlsRecord> = {}): TlsRecord {

@@ -52,6 +52,17 @@ describe("jetcluster metrics", () => {
     expect(await ours).toBe(await theirs);
   });
 
+  test("report the expiry of the user's certificate, also after it has become unusable", async () => {
+    const { metrics, samples } = createHarness();
+    const reports = [{ secretExpiresAt: 5_000 }, { secretProblem: "Expired" }, {}] as const;
+    const tlsReports = new Map(reports.map((report, index) => [`orders-${index}`, { ...report, refusals: 0 }]));
+    metrics.record({ ...facts(), tlsReports });
+    expect((await samples()).filter((line) => line.includes("secret_expiry"))).toEqual([
+      expect.stringMatching(/"orders-0".* 5$/),
+      expect.stringMatching(/"orders-1".* 0$/),
+    ]);
+  });
+
   test("report the newest load of each job, until the job is gone", async () => {
     const { metrics, samples } = createHarness();
     const loadSamples = async () => (await samples()).filter((line) => /_job_(?!snapshot)/.test(line));

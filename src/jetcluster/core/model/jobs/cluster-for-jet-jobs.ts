@@ -149,7 +149,7 @@ export function describeClusterForJobs(cluster: JetCluster, statefulSet: V1State
     members: ledger?.members ?? [],
     clusterId: ledger?.clusterId,
     unavailable: whyUnavailable(cluster, ledger),
-    pendingVersion: changesMinorVersion && allowsVersion(cluster.spec, version) ? version : undefined,
+    pendingVersion: changesMinorVersion && allowsVersion(cluster, version) ? version : undefined,
     ...(awaitsEmptyMembers(ledger) ? { isJoining: true } : ledger?.operation?.asSnapshots && { isCarryingOver: true }),
     ...(ledger?.changing && { isChanging: true }),
     ...(ledger && givesTurns(ledger) && { givesTurns: true }),

@@ -25,6 +25,12 @@ export function unreadyContainer({ status }: V1Pod): OtherContainer | undefined 
   return found && { name: found.name, failure: found.failure };
 }
 
+export function hasSidecar({ status }: V1Pod): boolean {
+  return [...(status?.initContainerStatuses ?? []), ...(status?.containerStatuses ?? [])].some(
+    ({ name, state }) => state?.running !== undefined && name !== engineContainerName && name !== secretsContainerName,
+  );
+}
+
 function containerFailure({ name, state, lastState }: V1ContainerStatus): string | undefined {
   const { reason, message } = state?.waiting ?? {};
   const isBackOff = reason === "CrashLoopBackOff";

@@ -15,7 +15,7 @@ import { readStamp, type StampFacts } from "../../ledger/pvc-recovery-annotation
 import { extractTerminationCause } from "../../messages/extract-termination-cause.ts";
 import type { BudgetFacts, ClaimFacts, StatefulSetFacts } from "../child-object-facts.ts";
 import { readSettingsRecord } from "../settings/settings-record.ts";
-import { changedSecrets, normalWaitingReasons, unreadyContainer } from "./init-and-sidecar-status.ts";
+import { changedSecrets, hasSidecar, normalWaitingReasons, unreadyContainer } from "./init-and-sidecar-status.ts";
 import { memberAddress, memberFamily, podFamilies } from "./ip-families.ts";
 import type { ContainerTermination, PodFacts } from "./pod-facts.ts";
 import { missingPlacement, readPlacement } from "./pod-zone-and-public-address.ts";
@@ -106,6 +106,7 @@ function computePodFacts(pod: Raw<V1Pod>, ordinal: number): PodFacts {
     limitedElsewhere: hasMemoryLimit(pod),
     ended: lastTermination(pod),
     otherContainer: other,
+    ...(running && hasSidecar(pod) && { hasSidecar: true }),
     readyButForSidecar:
       running && (other !== undefined || waitsForReadinessGate(pod)) && engineContainerStatus(pod)?.ready === true,
     changedSecrets: changedSecrets(pod, startedAt),

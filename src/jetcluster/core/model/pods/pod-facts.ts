@@ -47,6 +47,8 @@ export interface PodFacts {
   readonly ended: ContainerTermination | undefined;
   /** An init container or sidecar that prevents the pod from becoming ready. */
   readonly otherContainer?: OtherContainer | undefined;
+  /** Set while a container that is not the operator's runs beside the member. */
+  readonly hasSidecar?: true;
   /** True if the member's container is ready, but a sidecar or a readiness gate is not. */
   readonly readyButForSidecar?: boolean;
   /** The names in `config.secrets` whose values have changed since the member started. */

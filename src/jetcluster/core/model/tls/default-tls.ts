@@ -18,6 +18,11 @@ type ResolvedSpec = JetClusterSpec & { readonly tls?: { readonly byDefault?: Ori
 export const defaultTlsOrigin = (spec: ResolvedSpec) => spec.tls?.byDefault;
 export const isTlsByDefault = (spec: JetClusterSpec) => defaultTlsOrigin(spec) !== undefined;
 
+/** Also works for a cluster as it is stored, whose spec does not show the default. */
+export function hasUnchosenTls({ spec, status }: JetCluster): boolean {
+  return spec.tls ? isTlsByDefault(spec) : status?.tls !== undefined;
+}
+
 /** Returns the field that rules out the TLS agent. The API server checks it only against a `spec.tls` that is written out. */
 export function fieldAgainstTls({ licenseKeySecretRef, config, image }: JetClusterSpec): string | undefined {
   if (licenseKeySecretRef) return "spec.licenseKeySecretRef";

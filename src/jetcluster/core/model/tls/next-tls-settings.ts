@@ -7,7 +7,6 @@ import type { Millis } from "../../../../lib/millis.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
 import { isLedgerIdle } from "../../ledger/ledger.ts";
 import type { ClusterContext } from "../cluster-context.ts";
-import type { NetworkVerdict } from "../network/policy-evidence.ts";
 import { isStopRequested } from "../spec/stop-or-restart-needed.ts";
 import { isEverySecretCurrent, memberSecret } from "./certificate-holders.ts";
 import { isOpening, mustKeepClientsOut, nextClientGate } from "./client-gate.ts";
@@ -24,8 +23,6 @@ export const quietMillis = 60_000;
 export interface SettingsInputs {
   /** The certificate of the CA whose key the operator has. */
   readonly authority: string;
-  /** The result of the current test of the NetworkPolicy. */
-  readonly network?: NetworkVerdict | undefined;
   /** See `NetworkFinding`. */
   readonly hasClientPolicy?: boolean | undefined;
   /** See `nextQuietSince`. */
@@ -40,9 +37,9 @@ export function nextTlsSettings(context: ClusterContext, tls: TlsFacts, inputs: 
 function nextRecord(context: ClusterContext, tls: TlsFacts, inputs: SettingsInputs): TlsRecord {
   const { cluster, now } = context;
   const { record } = tls;
-  const networkTest = nextNetworkOutcome(cluster, record, { ...inputs, verdict: inputs.network });
+  const networkTest = nextNetworkOutcome(cluster, record, { ...inputs, verdict: tls.network });
   const stage = nextStage(context, tls, inputs.quietSince, networkTest);
-  const isPolicyEnforced = isEnforced(context, record, inputs.network);
+  const isPolicyEnforced = isEnforced(context, tls);
   const notes = { isPolicyEnforced, networkTest, isWanted: wantsTls(cluster.spec) || undefined };
   const clients = (cluster.spec.tls?.clients ?? []).map(({ name }) => name).sort();
   const settings = {
@@ -68,12 +65,9 @@ export function knownAuthorities(
   return { firstUid, authorities };
 }
 
-function isEnforced(
-  { cluster }: ClusterContext,
-  record: TlsRecord | undefined,
-  network: NetworkVerdict | undefined,
-): boolean {
-  if (cluster.spec.network.policy === "None" || network === "Open") return false;
+/** An answer that a policy may explain also ends the trust, because the earlier silence may have been a lost probe. */
+function isEnforced({ cluster }: ClusterContext, { record, network }: TlsFacts): boolean {
+  if (cluster.spec.network.policy === "None" || network === "Open" || network === "Inconclusive") return false;
   return network === "Closed" || record?.isPolicyEnforced === true;
 }
 

@@ -6,6 +6,7 @@
 import type { JetCluster, JetClusterSpec } from "../../../../api/jetcluster/jet-cluster.ts";
 import type { NetworkVerdict } from "../network/policy-evidence.ts";
 import { isTlsByDefault } from "./default-tls.ts";
+import type { TlsFacts } from "./tls-facts.ts";
 import type { TlsRecord } from "./tls-record.ts";
 
 export type NetworkOutcome = TlsRecord["networkTest"];
@@ -17,7 +18,7 @@ export interface NetworkFinding {
   readonly hasClientPolicy?: boolean | undefined;
 }
 
-export function expectsClients({ network }: JetClusterSpec, outcome: NetworkOutcome): boolean {
+function expectsClients({ network }: JetClusterSpec, outcome: NetworkOutcome): boolean {
   return network.clients.length > 0 || outcome?.hasClientPolicy === true;
 }
 
@@ -30,10 +31,15 @@ export function isDefaultDecided(spec: JetClusterSpec, outcome: NetworkOutcome):
   return isTlsByDefault(spec) && (spec.network.policy === "None" || outcome !== undefined);
 }
 
-/** Whether `spec.network.clients` lists clients that an open network keeps from connecting in plain text. */
-export function refusesListedClients(spec: JetClusterSpec, record: TlsRecord | undefined): boolean {
-  const isOpen = isTlsByDefault(spec) && record?.stage === "Required" && record.networkTest?.result === "Open";
-  return isOpen && spec.network.clients.length > 0;
+/** Returns the state of the network test, if that keeps expected clients from connecting in plain text. */
+export function whyClientsAreRefused(
+  spec: JetClusterSpec,
+  tls: TlsFacts | undefined,
+): "Open" | "Testing" | "Untested" | undefined {
+  const { stage, networkTest } = tls?.record ?? {};
+  if (!isTlsByDefault(spec) || stage !== "Required" || !expectsClients(spec, networkTest)) return undefined;
+  if (isDefaultDecided(spec, networkTest)) return networkTest?.result === "Open" ? "Open" : undefined;
+  return tls?.network === "Untested" ? "Untested" : "Testing";
 }
 
 /**
@@ -54,8 +60,8 @@ export function nextNetworkOutcome(
       // A new policy of the user can make an open network inconclusive.
       return before ?? { uid, result: "Passed" };
     case "Open":
-      // Clients that already work are not cut off. Ready reports the network instead.
-      return before?.result === "Passed" && record?.stage !== "Required" ? before : { uid, result: "Open" };
+      // This cuts off clients that work. Only the user may choose plain text on a network that lets everyone in.
+      return { ...before, uid, result: "Open" };
     case "Testing":
     case "Untested":
     case undefined:

@@ -1,4 +1,5 @@
 import type { TlsReport } from "../../../../hazelcast/agent/tls-report.ts";
+import type { NetworkVerdict } from "../network/policy-evidence.ts";
 import type { TlsRecord } from "./tls-record.ts";
 
 export interface TlsFacts {
@@ -8,6 +9,8 @@ export interface TlsFacts {
   readonly hasAuthority: boolean;
   /** By pod name. A report is from the process that runs in the pod now. */
   readonly reports: ReadonlyMap<string, TlsReport>;
+  /** The verdict of the current network test. Undefined while no member can be tested. */
+  readonly network?: NetworkVerdict | undefined;
   /** Why the root key could not be read, or the record or a Secret could not be written. */
   readonly problem: string | undefined;
 }

@@ -6,7 +6,7 @@ import type { ClusterContext } from "../../model/cluster-context.ts";
 import { helperSecret, memberSecret } from "../../model/tls/certificate-holders.ts";
 import { fieldAgainstTls, isTlsByDefault } from "../../model/tls/default-tls.ts";
 import { hasPlainMembers, podsBehind } from "../../model/tls/members-and-tls.ts";
-import { expectsClients, isDefaultDecided } from "../../model/tls/plain-clients-by-default.ts";
+import { whyClientsAreRefused } from "../../model/tls/plain-clients-by-default.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
 import type { Gate } from "./gates.ts";
 
@@ -34,18 +34,13 @@ export const defaultTlsFitsSpec: Gate = ({ cluster }) => {
 
 /** A client that has waited for Ready must not be refused because the default is still undecided. */
 export const listedClientsAdmitted: Gate = ({ cluster: { spec }, tls }) => {
-  const { record } = tls ?? {};
-  if (!record || !isTlsByDefault(spec)) return undefined;
-  const isDecided = isDefaultDecided(spec, record.networkTest);
-  if (record.stage === "Required" && !isDecided && expectsClients(spec, record.networkTest)) {
-    return {
-      check: "PolicyUnchecked",
-      observed: "the operator is testing whether the network enforces the cluster's NetworkPolicy",
-      needed: "the result, before the clients in spec.network.clients may connect without TLS",
-      remedies: [{ action: "wait: the test takes a few seconds, or half a minute if a closed port answers" }],
-    };
-  }
-  return undefined;
+  if (whyClientsAreRefused(spec, tls) !== "Testing") return undefined;
+  return {
+    check: "PolicyUnchecked",
+    observed: "the operator is testing whether the network enforces the cluster's NetworkPolicy",
+    needed: "the result, before the clients in spec.network.clients may connect without TLS",
+    remedies: [{ action: "wait: the test takes a few seconds, or half a minute if a closed port answers" }],
+  };
 };
 
 /** A member without TLS can join only members that dial it in plain text. */

@@ -4,12 +4,12 @@ import { isLedgerIdle } from "../../ledger/ledger.ts";
 import { totalLoss } from "../../ledger/loss-record.ts";
 import type { OperationKind } from "../../ledger/operation.ts";
 import { policyNotEnforced } from "../../messages/describe-open-network.ts";
-import { admitListedClients } from "../../messages/describe-tls.ts";
+import { clientsNeedCertificates } from "../../messages/describe-tls.ts";
 import { isUpload } from "../../model/archive/find-archive-job.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
 import { currentClusterSize, targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { mayRefuseClients } from "../../model/tls/client-gate.ts";
-import { refusesListedClients } from "../../model/tls/plain-clients-by-default.ts";
+import { whyClientsAreRefused } from "../../model/tls/plain-clients-by-default.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
 import { noSuspicion } from "../../plan/checks/splits/merges-and-suspicions.ts";
 import { listedClientsAdmitted } from "../../plan/checks/tls-ready.ts";
@@ -106,14 +106,9 @@ function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult
 
 function openNetwork(assessment: Assessment) {
   const { context, cluster } = assessment;
-  if (!refusesListedClients(cluster.spec, context.tls?.record))
-    return isNetworkOpen(assessment) ? policyNotEnforced(context) : undefined;
-  return {
-    check: "ClientsNeedCertificates",
-    observed: "the network ignores NetworkPolicies, so the clients in spec.network.clients need a certificate",
-    needed: "clients with a certificate",
-    remedies: admitListedClients(cluster),
-  } as const;
+  const cause = whyClientsAreRefused(cluster.spec, context.tls);
+  if (cause === "Open" || cause === "Untested") return clientsNeedCertificates(cluster, cause);
+  return isNetworkOpen(assessment) ? policyNotEnforced(context) : undefined;
 }
 
 /** A new operator process keeps the report until its own test has ended. */

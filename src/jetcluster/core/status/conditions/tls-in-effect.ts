@@ -2,10 +2,12 @@ import { inspect } from "../../../../api/common/obstacle.ts";
 import type { JetClusterStatus } from "../../../../api/jetcluster/jet-cluster.ts";
 import { wantsTls } from "../../../../api/jetcluster/spec/tls.ts";
 import { maxAuthorities, maxPlainClients } from "../../../../api/jetcluster/tls-status.ts";
+import { tlsDirectory } from "../../desired/tls/mount-tls-files.ts";
 import { certificatesUnavailable, disableTls } from "../../messages/describe-tls.ts";
 import { restartCommand } from "../../messages/kubectl-commands.ts";
 import type { ClusterContext } from "../../model/cluster-context.ts";
 import { canonicalAddress } from "../../model/pods/ip-families.ts";
+import { identity } from "../../model/tls/certificate-holders.ts";
 import { mayRefuseClients } from "../../model/tls/client-gate.ts";
 import { isTlsByDefault } from "../../model/tls/default-tls.ts";
 import { hasPlainMembers, plainClients, podsBehind, targetStage } from "../../model/tls/members-and-tls.ts";
@@ -35,6 +37,7 @@ export function tlsInEffect(assessment: Assessment): ConditionResult {
     rejectedFiles(context, tls) ??
     failedStart(context, tls) ??
     unfinishedChange(context, tls, tls.record) ??
+    bypassedByProxy(tls) ??
     inEffect(context, tls, tls.record)
   );
 }
@@ -99,8 +102,39 @@ function unfinishedChange(context: ClusterContext, tls: TlsFacts, record: TlsRec
   return { type, status: "False", reason: "PlainClientsConnected", ...reporting(obstacle) };
 }
 
-function inEffect(context: ClusterContext, { reports }: TlsFacts, record: TlsRecord): ConditionResult {
+function bypassedByProxy({ record, reports }: TlsFacts): ConditionResult | undefined {
+  const [pod] = [...reports].find(([, { loopback }]) => loopback === "Everyone") ?? [];
+  if (pod === undefined || record?.stage !== "Required") return undefined;
+  const obstacle = {
+    observed: `a proxy in ${pod} forwards connections to 127.0.0.1, where they look like a port-forward and need no certificate`,
+    needed: "no client without TLS",
+    remedies: [
+      { action: "make the proxy connect to the pod's address" },
+      { action: "add -Djetoperator.tls.plainLoopback=false to spec.jvm.options, which also shuts out port-forwards" },
+    ],
+  };
+  return { type, status: "False", reason: "PlainClientsConnected", ...reporting(obstacle) };
+}
+
+/** Says how a client gets a certificate, who needs none, and who may be waiting in vain. */
+function requiredNotes({ cluster, pods }: ClusterContext, { reports }: TlsFacts): string[] {
+  const notes: string[] = [];
+  if (isTlsByDefault(cluster.spec))
+    notes.push("To give a client one, set spec.tls.mode to Required and name the client in spec.tls.clients.");
+  // A member cannot tell a sidecar that listens on a port of its own from a port-forward.
+  if (pods.some(({ name, hasSidecar }) => hasSidecar && reports.get(name)?.loopback !== "Nobody"))
+    notes.push("The members' sidecars need none on 127.0.0.1, and neither does a caller that they forward there.");
+  if ([...reports.values()].some(({ hasRefusedPlainText }) => hasRefusedPlainText))
+    notes.push(
+      "Callers without TLS have been refused, and the members' logs have their addresses. A job that connects to its own " +
+        `cluster needs the client properties jetoperator.tls.directory=${tlsDirectory} and jetoperator.tls.member=${identity(cluster, "member")}.`,
+    );
+  return notes;
+}
+
+function inEffect(context: ClusterContext, tls: TlsFacts, record: TlsRecord): ConditionResult {
   const { cluster, pods } = context;
+  const { reports } = tls;
   // The generation is the time of the last change, so a newer pod has never had other settings.
   const silent = pods.filter(({ name, createdAt }) => !reports.has(name) && createdAt <= record.generation);
   if (reports.size === 0 || silent.length > 0) {
@@ -108,11 +142,8 @@ function inEffect(context: ClusterContext, { reports }: TlsFacts, record: TlsRec
     return { type, status: "Unknown", reason: "MembersUnknown", message };
   }
   const earlierCa = `The CA was replaced, and the earlier one is trusted until the members restart: ${restartCommand(cluster.metadata)}`;
-  const needsNames = isTlsByDefault(cluster.spec) && record.stage === "Required";
   const notes = [
-    ...(needsNames
-      ? ["To give a client one, set spec.tls.mode to Required and name the client in spec.tls.clients."]
-      : []),
+    ...(record.stage === "Required" ? requiredNotes(context, tls) : []),
     ...(mayRefuseClients(context) ? ["Clients are refused until the cluster has been started or restored."] : []),
     ...(record.authorities.length > 1 ? [earlierCa] : []),
     ...userCertificateNotes(reports),

@@ -13,7 +13,7 @@ import type { Observation } from "../../../../../src/jetcluster/core/model/obser
 import type { KubeClient } from "../../../../../src/kube/client/client.ts";
 import { simulatedOperatorSettings as settings } from "../../../../sim/operator.ts";
 import { clusterUid, formedLedger, observe } from "../../core/observation-fixture.ts";
-import { observeTls } from "../../core/tls-fixture.ts";
+import { observeDefaultTls, observeTls } from "../../core/tls-fixture.ts";
 
 const { signal } = new AbortController();
 
@@ -62,6 +62,28 @@ test("the test ends after a minute if the policies cannot be listed", async () =
     throw new Error("forbidden");
   });
   expect([await verdictAt(0), await verdictAt(40), await verdictAt(60)]).toEqual(["Testing", "Testing", "Untested"]);
+});
+
+test("a lost first probe does not end the test", async () => {
+  const { port, verdictAt } = openNetwork();
+  port.answers = false;
+  expect(await verdictAt(0)).toBe("Closed");
+  port.answers = true;
+  expect([await verdictAt(2), await verdictAt(32)]).toEqual(["Testing", "Open"]);
+});
+
+test("a port that has stayed silent is left alone for ten minutes, and the policies are listed only twice", async () => {
+  let lists = 0;
+  const { port, verdictAt } = openNetwork(() => {
+    lists += 1;
+    return [];
+  });
+  const observation = observeDefaultTls({ size: 3, stage: "Required" });
+  port.answers = false;
+  for (let seconds = 0; seconds <= 30; seconds += 2) await verdictAt(seconds, observation);
+  port.answers = true;
+  expect([await verdictAt(629), lists]).toEqual(["Closed", 2]);
+  expect(await verdictAt(630)).toBe("Testing");
 });
 
 test("a cluster without a policy is not tested", async () => {

@@ -1,5 +1,9 @@
 import type { V1PodCondition } from "@kubernetes/client-node";
 import { expect, test } from "vitest";
+import {
+  engineContainerName,
+  secretsContainerName,
+} from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { podFacts } from "../../../../../../src/jetcluster/core/model/pods/kubernetes-objects-to-facts.ts";
 import { observe } from "../../observation-fixture.ts";
 
@@ -113,4 +117,18 @@ test.each([
   const podIPs = addresses.map((ip) => ({ ip }));
   const pod = { metadata: { name: "orders-0" }, status: { phase: "Running", podIP: addresses[0] ?? "", podIPs } };
   expect(podFacts(observe().cluster, [pod])).toMatchObject([{ address }]);
+});
+
+test.each([
+  ["containerStatuses", "proxy", "running", true],
+  ["initContainerStatuses", "proxy", "running", true],
+  ["initContainerStatuses", "setup", "terminated", undefined],
+  ["containerStatuses", engineContainerName, "running", undefined],
+  ["containerStatuses", secretsContainerName, "running", undefined],
+])("in %s, %s that is %s counts as a sidecar: %s", (list, name, state, expected) => {
+  const pod = {
+    metadata: { name: "orders-0" },
+    status: { phase: "Running", [list]: [{ name, state: { [state]: {} } }] },
+  };
+  expect(podFacts(observe().cluster, [pod])[0]?.hasSidecar).toBe(expected);
 });

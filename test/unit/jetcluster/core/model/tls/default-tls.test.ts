@@ -60,7 +60,7 @@ describe("clients without TLS", () => {
   test.each<[string, Partial<TlsRecord>, NetworkVerdict[]]>([
     ["a new cluster", {}, ["Closed", "Inconclusive"]],
     ["a cluster on an open network", open, ["Closed"]],
-    ["a cluster that admits them", passed, ["Closed", "Inconclusive", "Open", "Testing", "Untested"]],
+    ["a cluster that admits them", passed, ["Closed", "Inconclusive", "Testing", "Untested"]],
     [
       "a cluster that has just listed them",
       { ...passed, stage: "Required" },

@@ -107,11 +107,10 @@ describe("the named clients", () => {
   const spec = { tls: { mode: "Required", clients: [{ name: "web" }] } } satisfies JetClusterSpecInput;
   const stopped = formedLedger(3, { stopped: { size: 3, lossless: true } as never });
   function admitsWeb(scenario: Partial<TlsCase>, network?: NetworkVerdict): boolean {
-    const observation = observeTls({ ...required, stage: "Required", spec, ...scenario });
+    const observation = observeTls({ ...required, stage: "Required", spec, facts: { network }, ...scenario });
     const record = nextTlsSettings(clusterContext(observation), observation.tls, {
       authority: "ca",
       quietSince: undefined,
-      network,
     });
     return /^clients=.*client\/web/m.test(tlsConfigMap(observation.cluster, record).data?.["tls.properties"] ?? "");
   }
@@ -126,6 +125,7 @@ describe("the named clients", () => {
     expect(admitsWeb({ size: 0, ledger: stopped }, "Closed")).toBe(true);
     expect(admitsWeb(enforced, "Testing")).toBe(true);
     expect(admitsWeb(enforced, "Open")).toBe(false);
+    expect(admitsWeb(enforced, "Inconclusive")).toBe(false);
     expect(admitsWeb({ ...enforced, spec: { ...spec, network: { policy: "None" } } })).toBe(false);
   });
 });

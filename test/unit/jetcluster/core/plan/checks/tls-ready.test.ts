@@ -1,16 +1,22 @@
 import { expect, test } from "vitest";
 import { findCondition } from "../../../../../../src/api/common/condition-and-blocker-entries.ts";
+import type { Observation } from "../../../../../../src/jetcluster/core/model/observation.ts";
+import { nextNetworkOutcome } from "../../../../../../src/jetcluster/core/model/tls/plain-clients-by-default.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../../../../src/jetcluster/core/status/status.ts";
-import { now } from "../../observation-fixture.ts";
-import { generation, observeTls, type TlsCase } from "../../tls-fixture.ts";
+import { clusterUid, now } from "../../observation-fixture.ts";
+import { generation, observeDefaultTls, observeTls, type TlsCase } from "../../tls-fixture.ts";
 
 function planned(scenario: TlsCase): string {
   const step = plan(observeTls(scenario));
   if (step.kind === "effect") return step.effect.kind;
   if (step.kind === "wait") return step.for.check;
   return step.kind === "blocked" ? step.by[0]!.check : "Done";
+}
+
+function condition(observation: Observation, type: "Ready" | "TlsInEffect") {
+  return findCondition({ status: buildStatus(assess(observation, plan(observation))) }, type);
 }
 
 const expired = { issuedAt: 0, expiresAt: now, inputs: "" };
@@ -63,9 +69,42 @@ test.each<[Partial<TlsCase>, string, string]>([
   [{ stage: "RequiredOfMembers", report: { 0: { plainClients: ["10.0.1.1"] } } }, "False", "PlainClientsConnected"],
   [{ report: { 0: { rejectsFiles: true } } }, "False", "CertificatesUnavailable"],
   [{ report: { 0: { expiresAt: now } } }, "False", "CertificatesUnavailable"],
+  [{ report: { 0: { loopback: "Everyone" } } }, "False", "PlainClientsConnected"],
+  [{ report: { 0: { loopback: "Local" } }, pod: { 0: { hasSidecar: true } } }, "True", "TlsRequired"],
+  [
+    { mode: "AllowPlainClients", stage: "RequiredOfMembers", report: { 0: { loopback: "Everyone" } } },
+    "True",
+    "PlainClientsAllowed",
+  ],
   [{ facts: { problem: "refused" } }, "False", "CertificatesUnavailable"],
 ])("with %j, TlsInEffect is %s because of %s", (scenario, status, reason) => {
-  const observation = observeTls({ ...steady, ...scenario });
-  const built = buildStatus(assess(observation, plan(observation)));
-  expect(findCondition({ status: built }, "TlsInEffect")).toMatchObject({ status, reason });
+  expect(condition(observeTls({ ...steady, ...scenario }), "TlsInEffect")).toMatchObject({ status, reason });
+});
+
+test.each<[Partial<TlsCase>, string, boolean]>([
+  [{}, "127.0.0.1", false],
+  [{ pod: { 0: { hasSidecar: true } } }, "127.0.0.1", true],
+  [{ pod: { 0: { hasSidecar: true } }, report: { 0: { loopback: "Nobody" } } }, "127.0.0.1", false],
+  [{ report: { 0: { refusals: 1 } } }, "jetoperator.tls.member", false],
+  [{ report: { 0: { hasRefusedPlainText: true } } }, "jetoperator.tls.member=jet://shop/orders/member", true],
+])("with %j, TlsInEffect mentions %s: %s", (scenario, text, isMentioned) => {
+  expect(condition(observeTls({ ...steady, ...scenario }), "TlsInEffect")?.message.includes(text)).toBe(isMentioned);
+});
+
+test.each([
+  [undefined, "False", "PolicyUnchecked", "wait"],
+  ["Testing", "False", "PolicyUnchecked", "wait"],
+  ["Untested", "True", "ClientsNeedCertificates", "done"],
+] as const)("with listed clients and the verdict %s, Ready is %s because of %s", (network, status, reason, step) => {
+  const spec = { network: { clients: [{ podSelector: {} }] } };
+  const observation = observeDefaultTls({ ...steady, spec, facts: { network } });
+  expect([condition(observation, "Ready"), plan(observation).kind]).toMatchObject([{ status, reason }, step]);
+});
+
+test("Ready reports that an open network has cut off the clients of the user's own policy", () => {
+  const passed = { uid: clusterUid, result: "Passed", hasClientPolicy: true } as const;
+  const { cluster, tls } = observeDefaultTls({ size: 3, stage: "RequiredOfMembers", record: { networkTest: passed } });
+  const networkTest = nextNetworkOutcome(cluster, tls.record, { verdict: "Open" });
+  const refusing = observeDefaultTls({ ...steady, record: { networkTest } });
+  expect(condition(refusing, "Ready")?.reason).toBe("ClientsNeedCertificates");
 });

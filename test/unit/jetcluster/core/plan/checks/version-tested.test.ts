@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { finalizer } from "../../../../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import type { TlsStage } from "../../../../../../src/api/jetcluster/tls-status.ts";
 import { enterHalting, finishStop } from "../../../../../../src/jetcluster/core/ledger/stop-transitions.ts";
 import { plan } from "../../../../../../src/jetcluster/core/plan/plan.ts";
 import { isRefusedEdit } from "../../../../../../src/jetcluster/core/plan/step/is-refused-spec-edit.ts";
@@ -58,4 +59,22 @@ test("a cluster that already has the minor version restarts and starts, but does
 
 test("a refused version does not hold up a stop", () => {
   expect(refusal(running("5.7.0"), { suspend: true })).toBeUndefined();
+});
+
+describe("a cluster that has TLS by default", () => {
+  const withTls = (scenario: Case, stage: TlsStage = "Required"): Case => ({ ...scenario, status: { tls: { stage } } });
+  const allowed = { allowUntestedVersion: "5.8" };
+
+  test.each([
+    ["Required", "Required"],
+    ["RequiredOfMembers", "AllowPlainClients"],
+  ] as const)("is refused in the stage %s until the user sets a mode, such as %s", (stage, mode) => {
+    const scenario = withTls(running("5.7.0"), stage);
+    expect(rendered(refusal(scenario, allowed))).toMatchObject({ observed: naming("TLS"), remedy: naming(mode) });
+    expect(refusal(scenario, { ...allowed, tls: { mode } })).toBeUndefined();
+  });
+
+  test("restarts and starts with the minor version that it has", () => {
+    expect([running, stopped].map((state) => refusal(withTls(state("5.8.0"))))).toEqual([undefined, undefined]);
+  });
 });
