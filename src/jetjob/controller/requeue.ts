@@ -2,7 +2,7 @@
 
 import { type JobBlockReason, jobBlockReasons } from "../../api/reasons/job-reasons.ts";
 import { type GrowingInterval, pollInterval } from "../../runtime/poll-interval.ts";
-import type { Rollout } from "../core/ledger/ledger.ts";
+import type { Rollout } from "../core/ledger/rollout-record.ts";
 import type { JobObservation } from "../core/model/observation.ts";
 import type { JobEffect, JobStep } from "../core/plan/step/step.ts";
 import {

@@ -3,7 +3,8 @@
 import type { JetJobSpec, JetJobSpecInput } from "../../../src/api/jetjob/jet-job.ts";
 import { jetJobResource, jobChildNames } from "../../../src/api/jetjob/labels-annotations-and-names.ts";
 import { spec as jetJobSpec } from "../../../src/api/jetjob/spec.ts";
-import { ledgerKey, type Rollout, readJobLedger } from "../../../src/jetjob/core/ledger/ledger.ts";
+import { ledgerKey, readJobLedger } from "../../../src/jetjob/core/ledger/ledger.ts";
+import type { Rollout } from "../../../src/jetjob/core/ledger/rollout-record.ts";
 import { resources } from "../../../src/kube/resource-types.ts";
 import type { StoredObject } from "../model/api-server.ts";
 import { beginSuspension } from "../model/engine-jobs.ts";

@@ -1,6 +1,6 @@
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { DesiredContext } from "../../../jetcluster/core/desired/desired-state-inputs.ts";
-import type { Imported } from "../ledger/ledger.ts";
+import type { Imported } from "../ledger/rollout-record.ts";
 import type { Program } from "../model/program.ts";
 
 /** What every helper pod of a JetJob is built from. */

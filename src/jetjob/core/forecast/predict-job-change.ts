@@ -4,7 +4,8 @@
  */
 
 import { describeClusterForJobs } from "../../../jetcluster/core/model/jobs/cluster-for-jet-jobs.ts";
-import { type Rollout, unknownProgram } from "../ledger/ledger.ts";
+import { unknownProgram } from "../ledger/revision-record.ts";
+import type { Rollout } from "../ledger/rollout-record.ts";
 import { type JobContext, jobContext, type RolloutContext, snapshotToCheck } from "../model/job-context.ts";
 import type { JobObservation } from "../model/observation.ts";
 import { describeSource } from "../model/program.ts";

@@ -8,19 +8,11 @@
 
 import * as z from "zod";
 import { memoizeParser } from "../../../lib/memoize-parser.ts";
-import {
-  type JobLedger,
-  ledgerSchema,
-  ownedJobSchema,
-  parseStored,
-  revisionSchema,
-  savedSchema,
-  seekMoveSchema,
-  skipSchema,
-  submissionSchema,
-  type TooNew,
-} from "./ledger.ts";
+import { ownedJobSchema, savedSchema, submissionSchema } from "./job-records.ts";
+import { type JobLedger, ledgerSchema, parseStored, type TooNew } from "./ledger.ts";
 import { migrateStamp } from "./migrate.ts";
+import { seekMoveSchema, skipSchema } from "./request-records.ts";
+import { revisionSchema } from "./revision-record.ts";
 
 const revision = revisionSchema.omit({ pinnedImage: true });
 

@@ -4,262 +4,20 @@
  */
 
 import * as z from "zod";
-import { seek, skippedRange } from "../../../api/jetjob/kafka.ts";
-import type { StartFromCopy } from "../../../api/jetjob/start-from-copy.ts";
-import { importedCopySchema } from "../../../hazelcast/imported-copy.ts";
-import { restartRiskSchema, stateShapeSchema } from "../../../hazelcast/state-shape.ts";
 import { isPlainObject } from "../../../lib/hash.ts";
 import { memoizeParser } from "../../../lib/memoize-parser.ts";
-import { launcherResultSchema } from "../model/launcher-result.ts";
 import type { Program } from "../model/program.ts";
+import { historyEntrySchema, ownedJobSchema, type Submission, savedSchema, submissionSchema } from "./job-records.ts";
 import { migrateLedger } from "./migrate.ts";
+import { restartSchema, seekSchema, skipSchema, snapshotRequestSchema } from "./request-records.ts";
+import { revisionSchema } from "./revision-record.ts";
+import { importedSchema, rolloutSchema } from "./rollout-record.ts";
 
 /** The version of the ledger and of its stamp. A change of either shape raises it, and adds a step to migrate.ts. */
 export const jobLedgerVersion = 8;
 
 /** The key of the ConfigMap that holds the ledger as JSON. */
 export const ledgerKey = "ledger";
-
-export const revisionSchema = z.object({
-  number: z.int().min(0),
-  /** The hash of the program, and its key in `programs`. It is `unknownProgram` for an adopted job. */
-  hash: z.string(),
-  /** The following fields come from the preparation. A job that was adopted or recovered from the status has none. */
-  jarSha256: z.string().optional(),
-  /** The jar's image with its digest, so that a rollback does not depend on the tag. */
-  pinnedImage: z.string().optional(),
-  /** The line at which `main` was ended because it waits for the job. */
-  mainEndedAt: z.string().optional(),
-  mainClass: z.string().optional(),
-  /** The Java packages of the JAR's own code. */
-  packages: z.array(z.string()).optional(),
-  /** Set if the job can leave prepared transactions in a database or a message broker. */
-  xaSink: z.literal(true).optional(),
-  vertices: z.array(z.string()).optional(),
-  /** Empty for SQL, whose definitions are compared instead. Absent if it is unknown. */
-  shape: stateShapeSchema.optional(),
-  /** The findings. Absent if they are unknown. */
-  risks: z.array(restartRiskSchema).optional(),
-  /** The Kafka sources of a JAR that can skip records. */
-  skippingSources: z.array(z.string()).optional(),
-  /** The stages of the previous revision whose state this one did not take over. */
-  droppedStages: z.array(z.string()).optional(),
-  initialSnapshot: z.literal(true).optional(),
-  takesSnapshots: z.boolean().optional(),
-});
-
-export const unknownProgram = "unknown";
-
-/** A submission that was sent, or was about to be sent. */
-export const submissionSchema = z.object({
-  /** The staging key of its preparation. An SQL job is recognized by it. */
-  marker: z.string(),
-  jobId: z.string().optional(),
-  revision: revisionSchema,
-  snapshot: z.string().optional(),
-  /** The hash of the `spec.startFrom` that the submission applies. */
-  startFrom: z.string().optional(),
-  clusterId: z.string(),
-  at: z.string(),
-  /** Set once the job has been missing from the engine's list for so long that another submission may follow. */
-  abandoned: z.literal(true).optional(),
-});
-
-/** The job in the engine that belongs to the JetJob. It holds the state. */
-export const ownedJobSchema = z.object({
-  id: z.string(),
-  revision: revisionSchema,
-  /** The exported snapshot that holds the job's state until it has a snapshot of its own. */
-  startedFrom: z.string().optional(),
-  /** The hash of the `spec.startFrom` that the job was submitted for. */
-  startFrom: z.string().optional(),
-  /** The engine's cluster ID when the job was submitted. */
-  clusterId: z.string().optional(),
-  /** Set once the job has taken a snapshot or, without a processing guarantee, has run for a minute. */
-  verified: z.literal(true).optional(),
-  /** It is recorded because the engine forgets a completed job, which would then look lost. */
-  completed: z.literal(true).optional(),
-  /** The last restore that set the job back: the name of the copy, its time, and the time of the restore. */
-  restored: z.object({ copy: z.string(), stateAt: z.string(), at: z.string() }).optional(),
-  restarts: z.int().min(0).optional(),
-  failure: z
-    .object({
-      at: z.string(),
-      /** The number of failures in a row, which determines the delay before the job is resumed. */
-      count: z.int().min(1),
-      /** The first of these failures. */
-      since: z.string(),
-      /** The timestamp of the execution record when the resume was requested. A later one means a new failure. */
-      resumedAt: z.number().optional(),
-    })
-    .optional(),
-});
-
-/** Where a revision takes its state from. `Current` is the state of the previous job. */
-const startSchema = z.discriminatedUnion("kind", [
-  z.object({ kind: z.literal("Current") }),
-  /** With `sinceMillis`, the Kafka sources begin at that time. */
-  z.object({ kind: z.literal("Empty"), sinceMillis: z.number().optional() }),
-  z.object({ kind: z.literal("Snapshot"), name: z.string() }),
-]);
-
-const rolloutFailureSchema = z.object({
-  reason: z.enum(["PreparationFailed", "CopyFailed", "SubmissionFailed"]),
-  /** Set if the failure has its own remedy or its own rule for the next attempt. */
-  cause: z
-    .discriminatedUnion("code", [
-      ...launcherResultSchema.options,
-      /** The master keeps the job's name for a job that it no longer lists. */
-      z.object({ code: z.literal("NameHeld") }),
-    ])
-    .optional(),
-  message: z.string(),
-  at: z.string(),
-  count: z.int().min(1),
-  /** An edit of the spec ends the back-off. */
-  generation: z.int().optional(),
-  /** The preparation that was current at the failure. */
-  preparation: z.int(),
-  /** Set if the revision is not at fault. Until this time, the retries count as progress. */
-  transientUntil: z.string().optional(),
-});
-
-/** `Begun` is recorded before a helper can write to a map. `Left` means that a job may run although that load never ended. */
-const loadedMapsSchema = z.enum(["Begun", "Loaded", "Left"]);
-
-/** What a rollout has in each of its steps. */
-const rolloutFields = z.object({
-  kind: z.enum(["Deploy", "Upgrade", "Rollback", "Resubmit"]),
-  revision: revisionSchema,
-  startedAt: z.string(),
-  stepStartedAt: z.string(),
-  start: startSchema,
-  /** The hash of the `spec.startFrom` that this rollout applies. */
-  startFrom: z.string().optional(),
-  /** The attempts of the helpers. Each is the epoch of the write that began it, so none is used twice. */
-  preparation: z.int(),
-  copy: z.int().optional(),
-  /** The helper that imports the state of `imported`, or that loads its maps afterwards. */
-  import: z
-    .object({
-      task: z.enum(["import", "load"]),
-      attempt: z.int(),
-      /** Set once it has finished, to the members that took the entries. */
-      members: z.array(z.string()).optional(),
-      /** When a load was begun, and what `imported.maps` returns to if its pod writes nothing. */
-      undo: z.object({ at: z.string(), maps: loadedMapsSchema.optional() }).optional(),
-    })
-    .optional(),
-  /** The request for the cluster's lock. */
-  lock: z.object({ token: z.string(), since: z.string() }).optional(),
-  /** The vertices that had state in a copy. A window has state only while it is open, so a later check may miss it. */
-  statefulVertices: z.array(z.string()).optional(),
-  /** Where the stable revision starts if this one is rolled back. Absent if a rollback is not possible. */
-  fallback: startSchema.optional(),
-  /** The last failed attempt. It stays until an attempt gets past the step that failed. */
-  failure: rolloutFailureSchema.optional(),
-});
-
-/** The old job's state: the exported snapshot that holds it, and the ID of the job's own snapshot that was copied. */
-const copiedSchema = z.object({ snapshot: z.string().optional(), snapshotId: z.number().optional() });
-
-const rolloutSchema = z.discriminatedUnion("step", [
-  rolloutFields.extend({ step: z.enum(["Preparing", "Copying", "Submitting", "Verifying"]) }),
-  rolloutFields.extend({ step: z.literal("Canceling"), copied: copiedSchema }),
-]);
-
-/** Where the state is between two jobs. */
-export function savedSchema<R extends z.ZodType>(revision: R) {
-  const absent = z.never().optional();
-  return z.union([
-    /** The exported snapshot that holds the state, if there is any state, and the revision that wrote it. */
-    z.object({ snapshot: z.string().optional(), revision: revision.optional(), lost: absent }),
-    /** The description of a loss of the state, after which only `spec.startFrom` may start a job. */
-    z.object({ lost: z.string(), snapshot: absent, revision: absent }),
-  ]);
-}
-
-/** `seen` is the hash of the restart annotation. */
-const restartSchema = z.discriminatedUnion("kind", [
-  /** The annotation has not been looked at, so the value that it has is no request. */
-  z.object({ kind: z.literal("Unread") }),
-  z.object({ kind: z.literal("Settled"), seen: z.string().optional() }),
-  /** The revisions up to `afterRevision` had begun when the annotation got its value. */
-  z.object({ kind: z.literal("Requested"), seen: z.string(), afterRevision: z.int() }),
-]);
-
-const snapshotRequest = z.object({ request: z.string(), message: z.string() });
-
-const snapshotRequestSchema = z.discriminatedUnion("result", [
-  snapshotRequest.extend({
-    result: z.literal("InProgress"),
-    /** The helper that is making the copy. */
-    copy: z.object({ attempt: z.int(), jobId: z.string(), snapshot: z.string() }),
-  }),
-  snapshotRequest.extend({ result: z.enum(["Succeeded", "Failed"]) }),
-]);
-
-/** An entry applies only to the topic with its `topicId`, and not to a later one of the same name. */
-export const skipSchema = skippedRange.extend({ topicId: z.string().optional() });
-
-/** The move that a start of this job from this snapshot applies. `snapshotId` is -1 for a job without a snapshot. */
-export const seekMoveSchema = seek.omit({ token: true, time: true }).extend({
-  id: z.string(),
-  clusterId: z.string(),
-  jobId: z.string(),
-  snapshotId: z.number(),
-  timeMillis: z.number().optional(),
-});
-
-const seekRequest = z.object({ token: z.string(), message: z.string() });
-
-const seekSchema = z.discriminatedUnion("result", [
-  seekRequest.extend({ result: z.literal("InProgress"), move: seekMoveSchema }),
-  seekRequest.extend({
-    result: z.literal("Succeeded"),
-    /** The job that has moved, and when that was seen. It is unknown if the result was recovered from the status. */
-    moved: z.object({ jobId: z.string(), at: z.string() }).optional(),
-  }),
-  seekRequest.extend({ result: z.enum(["Failed", "Superseded"]) }),
-]);
-
-/** It is kept beside the rollout, which every edit drops, so that the copy is chosen once. */
-const importedSchema = z.object({
-  /** The hash that uses the request up, and its token. */
-  startFrom: z.string(),
-  token: z.string(),
-  source: z.custom<StartFromCopy>(isPlainObject),
-  /** The exported snapshot that gets the job's state. */
-  snapshot: z.string(),
-  /** The copy that the first successful helper has chosen. All later ones read the same. */
-  copy: importedCopySchema.optional(),
-  maps: loadedMapsSchema.optional(),
-  failure: z
-    .object({
-      message: z.string(),
-      at: z.string(),
-      count: z.int().min(1),
-      isTransient: z.boolean(),
-      /** Set once a load is among the counted failures. */
-      includesLoad: z.literal(true).optional(),
-      /** An edit of the spec ends the back-off. */
-      generation: z.int().optional(),
-    })
-    .optional(),
-});
-
-const historyEntrySchema = z.object({
-  id: z.string(),
-  revision: revisionSchema.omit({ vertices: true, shape: true, packages: true }),
-  source: z.string().optional(),
-  startedFrom: z.string().optional(),
-  sinceMillis: z.number().optional(),
-  /** The hash of the `spec.startFrom` that the job was submitted for. */
-  startFrom: z.string().optional(),
-  submittedAt: z.string(),
-  /** The attempt of the helper that prepared the job, whose log has the output of `main`. */
-  preparation: z.int().optional(),
-});
 
 export const ledgerSchema = z.object({
   v: z.literal(jobLedgerVersion),
@@ -344,16 +102,6 @@ export const ledgerSchema = z.object({
 });
 
 export type JobLedger = z.output<typeof ledgerSchema>;
-export type Revision = z.output<typeof revisionSchema>;
-export type Submission = z.output<typeof submissionSchema>;
-export type OwnedJob = z.output<typeof ownedJobSchema>;
-export type Rollout = z.output<typeof rolloutSchema>;
-export type RolloutFields = z.output<typeof rolloutFields>;
-export type RolloutFailure = z.output<typeof rolloutFailureSchema>;
-export type CopiedState = z.output<typeof copiedSchema>;
-export type Imported = z.output<typeof importedSchema>;
-export type SeekRecord = z.output<typeof seekSchema>;
-export type Start = z.output<typeof startSchema>;
 
 /** A newer operator has written the data, so no decision may be based on it. */
 export interface TooNew {
@@ -399,11 +147,6 @@ export function nextLedger(ledger: JobLedger, change: Partial<JobLedger>): JobLe
   const used = new Set(revisions.map((revision) => revision?.hash));
   const programs = Object.fromEntries(Object.entries(next.programs).filter(([hash]) => used.has(hash)));
   return { ...next, programs };
-}
-
-/** Returns whether the failure is still expected to clear without the user. */
-export function isStillTransient({ transientUntil }: RolloutFailure, now: number): boolean {
-  return transientUntil !== undefined && now < Date.parse(transientUntil);
 }
 
 /** Returns the copy that is being made for the snapshot annotation. */

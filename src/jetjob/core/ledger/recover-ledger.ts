@@ -5,7 +5,8 @@ import { contentHash } from "../../../lib/hash.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { programHash, programOf } from "../model/program.ts";
 import { restartHash, startFromIdentity } from "../model/requested-revision.ts";
-import { type JobLedger, jobLedgerVersion, unknownProgram } from "./ledger.ts";
+import { type JobLedger, jobLedgerVersion } from "./ledger.ts";
+import { unknownProgram } from "./revision-record.ts";
 
 /**
  * Returns the first ledger of a JetJob. If an earlier one was deleted or damaged, it is rebuilt from the status, so that

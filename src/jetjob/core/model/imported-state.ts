@@ -4,7 +4,8 @@ import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import { importedSnapshotPrefix } from "../../../api/jetjob/labels-annotations-and-names.ts";
 import { detachedSnapshotName } from "../../../hazelcast/detached-snapshots.ts";
 import { contentHash } from "../../../lib/hash.ts";
-import type { Imported, JobLedger } from "../ledger/ledger.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import type { Imported } from "../ledger/rollout-record.ts";
 import type { JobContext } from "./job-context.ts";
 
 /** Each value of the field has its own snapshot, so a correction begins a new rollout. */

@@ -1,5 +1,6 @@
 import { hasEnded } from "../../../hazelcast/job-status.ts";
-import type { JobLedger, Rollout } from "../ledger/ledger.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import type { Rollout } from "../ledger/rollout-record.ts";
 import { isRetainedOrUnset } from "./deletion-policy.ts";
 import type { ClusterFacts, EngineJob, HelperFacts, JobObservation, KnownEngine } from "./observation.ts";
 

@@ -4,7 +4,8 @@ import { annotation } from "../../../api/jetcluster/labels-annotations-and-names
 import type { JetJob } from "../../../api/jetjob/jet-job.ts";
 import type { StartFrom } from "../../../api/jetjob/start-from.ts";
 import { contentHash } from "../../../lib/hash.ts";
-import type { JobLedger, Start } from "../ledger/ledger.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import type { Start } from "../ledger/rollout-record.ts";
 import { importedSnapshotName } from "./imported-state.ts";
 import { type Program, programHash, programOf } from "./program.ts";
 

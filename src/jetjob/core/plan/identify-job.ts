@@ -2,7 +2,9 @@
 
 import { maxRevisions } from "../../../api/jetjob/status.ts";
 import { stagingKey } from "../desired/helper-inputs.ts";
-import { isJobOf, type JobLedger, type OwnedJob, unknownProgram } from "../ledger/ledger.ts";
+import type { OwnedJob } from "../ledger/job-records.ts";
+import { isJobOf, type JobLedger } from "../ledger/ledger.ts";
+import { unknownProgram } from "../ledger/revision-record.ts";
 import type { JobContext } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";
 import { describeSource } from "../model/program.ts";

@@ -3,7 +3,8 @@
  * is neither resumed nor submitted in a rollback. Its state stays for the new program, or for its own return.
  */
 
-import { hasUsedCluster, type JobLedger, type Revision } from "../ledger/ledger.ts";
+import { hasUsedCluster, type JobLedger } from "../ledger/ledger.ts";
+import type { Revision } from "../ledger/revision-record.ts";
 import type { JobContext } from "../model/job-context.ts";
 import { programHash, programOf } from "../model/program.ts";
 import { requestedRevision } from "../model/requested-revision.ts";

@@ -1,5 +1,5 @@
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
-import type { OwnedJob } from "../ledger/ledger.ts";
+import type { OwnedJob } from "../ledger/job-records.ts";
 import type { JobContext } from "../model/job-context.ts";
 import { type JobStep, record, warning } from "./step/step.ts";
 

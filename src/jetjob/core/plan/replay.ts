@@ -4,7 +4,8 @@
  */
 
 import { sameJson } from "../../../lib/same-json.ts";
-import type { JobLedger, Start } from "../ledger/ledger.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import type { Start } from "../ledger/rollout-record.ts";
 import type { JobContext } from "../model/job-context.ts";
 import type { Preparation } from "../model/observation.ts";
 import { type JobStep, record } from "./step/step.ts";

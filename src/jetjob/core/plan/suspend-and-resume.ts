@@ -3,7 +3,8 @@
 import { exponentialDelay } from "../../../lib/backoff.ts";
 import type { Millis } from "../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../lib/truncate-text-and-format-time.ts";
-import { type JobLedger, nextLedger, type OwnedJob } from "../ledger/ledger.ts";
+import type { OwnedJob } from "../ledger/job-records.ts";
+import { type JobLedger, nextLedger } from "../ledger/ledger.ts";
 import { isBeingRetained, type JobContext, timeOf } from "../model/job-context.ts";
 import type { EngineJob } from "../model/observation.ts";
 import { heldByCluster } from "./checks/cluster-available.ts";

@@ -1,7 +1,8 @@
 import type { JobPhase } from "../../../api/jetjob/status.ts";
 import type { JobBlockReason } from "../../../api/reasons/job-reasons.ts";
 import { hasEnded } from "../../../hazelcast/job-status.ts";
-import { isStillTransient, type JobLedger, type Rollout } from "../ledger/ledger.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import { isStillTransient, type Rollout } from "../ledger/rollout-record.ts";
 import type { EngineJob, JobObservation } from "../model/observation.ts";
 
 export interface PhaseInputs {

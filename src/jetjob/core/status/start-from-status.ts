@@ -5,7 +5,8 @@ import type { JetJob, JetJobStatus } from "../../../api/jetjob/jet-job.ts";
 import type { ImportedCopy } from "../../../hazelcast/imported-copy.ts";
 import { formatDuration } from "../../../lib/format-numbers.ts";
 import { toApiTimestamp, truncateText } from "../../../lib/truncate-text-and-format-time.ts";
-import type { Imported, JobLedger, Rollout } from "../ledger/ledger.ts";
+import type { JobLedger } from "../ledger/ledger.ts";
+import type { Imported, Rollout } from "../ledger/rollout-record.ts";
 import { importedSnapshotName, importOfRollout } from "../model/imported-state.ts";
 import type { JobObservation } from "../model/observation.ts";
 

@@ -31,6 +31,7 @@ export function describeIncompleteMap(
         : { action: "repeat the restore, with any --bucket-of that you used", command: repeat },
       ...(accept ? [accept] : []),
     ],
+    ...(loader && { note: "only that JetJob waits for the map, so other jobs and clients can read it as it is" }),
   };
 }
 

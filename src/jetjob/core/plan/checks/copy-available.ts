@@ -1,7 +1,7 @@
 /** Explains why the copy of `spec.startFrom.copy` cannot be read, or was not applied completely. */
 
 import { inspect } from "../../../../api/common/obstacle.ts";
-import type { Imported } from "../../ledger/ledger.ts";
+import type { Imported } from "../../ledger/rollout-record.ts";
 import type { RolloutContext } from "../../model/job-context.ts";
 import { acceptanceValue, isAccepted } from "../../model/requested-revision.ts";
 import { acceptRisk } from "../step/kubectl-commands.ts";
@@ -9,11 +9,15 @@ import type { JobBlocker } from "../step/step.ts";
 
 /** @param note Says when the operator tries again. */
 export function describeImportFailure(
+  { maps }: Imported,
   { message, isTransient }: NonNullable<Imported["failure"]>,
   note: string,
 ): JobBlocker {
   const needed = "a copy that can be read, and maps that hold nothing but its entries";
   const remedies = [{ action: isTransient ? "wait" : "correct spec.startFrom.copy" }, { action: "remove the cause" }];
+  // The operator does not roll back by itself, because the old job would run on the maps of an unfinished load.
+  const giveUp = "to give the copy up, revert the spec, clear or check the partly loaded maps, and accept keep-state";
+  if (maps === "Begun" && !isTransient) remedies.push({ action: giveUp });
   return { check: isTransient ? "Copying" : "CopyUnavailable", observed: message, needed, remedies, note };
 }
 

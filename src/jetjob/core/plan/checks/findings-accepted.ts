@@ -5,7 +5,7 @@ import { acceptedFinding } from "../../../../api/jetjob/findings.ts";
 import type { JetJob, JetJobSpec } from "../../../../api/jetjob/jet-job.ts";
 import type { RestartRisk } from "../../../../hazelcast/state-shape.ts";
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
-import type { Revision } from "../../ledger/ledger.ts";
+import type { Revision } from "../../ledger/revision-record.ts";
 import type { RolloutContext } from "../../model/job-context.ts";
 import type { ClusterFacts, Preparation } from "../../model/observation.ts";
 import { type FindingText, findingTexts } from "../step/finding-kinds.ts";

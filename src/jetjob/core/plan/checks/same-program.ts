@@ -3,7 +3,7 @@
 import type { Remedy } from "../../../../api/common/obstacle.ts";
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
 import { sameJson } from "../../../../lib/same-json.ts";
-import type { Revision } from "../../ledger/ledger.ts";
+import type { Revision } from "../../ledger/revision-record.ts";
 import { type RolloutContext, snapshotToCheck } from "../../model/job-context.ts";
 import type { Preparation } from "../../model/observation.ts";
 import type { Program } from "../../model/program.ts";

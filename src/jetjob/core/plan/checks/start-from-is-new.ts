@@ -3,7 +3,8 @@
  * value from one that was used long ago, so it keeps the state and asks.
  */
 
-import { type JobLedger, unknownProgram } from "../../ledger/ledger.ts";
+import type { JobLedger } from "../../ledger/ledger.ts";
+import { unknownProgram } from "../../ledger/revision-record.ts";
 import type { JobContext } from "../../model/job-context.ts";
 import { requestedRevision, startFromIdentity } from "../../model/requested-revision.ts";
 import { withUsed } from "../rollout/verify.ts";

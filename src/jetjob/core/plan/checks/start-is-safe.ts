@@ -8,7 +8,7 @@ import type { StartFindingKind } from "../../../../api/jetjob/findings.ts";
 import { isDetachedSnapshot } from "../../../../hazelcast/detached-snapshots.ts";
 import { restartCommand } from "../../../../jetcluster/core/messages/kubectl-commands.ts";
 import { withoutSecrets } from "../../../../lib/mask-secrets.ts";
-import type { Start } from "../../ledger/ledger.ts";
+import type { Start } from "../../ledger/rollout-record.ts";
 import { type JobContext, type RolloutContext, snapshotToCheck } from "../../model/job-context.ts";
 import type { Preparation } from "../../model/observation.ts";
 import { formatStartTime } from "../../model/requested-revision.ts";

@@ -12,7 +12,7 @@ import {
   renamedFunctions,
   withoutSessionGaps,
 } from "../../../../hazelcast/state-shape.ts";
-import type { Revision } from "../../ledger/ledger.ts";
+import type { Revision } from "../../ledger/revision-record.ts";
 import { importOfRollout } from "../../model/imported-state.ts";
 import { type RolloutContext, returnsToStableRevision, snapshotToCheck } from "../../model/job-context.ts";
 import type { Preparation } from "../../model/observation.ts";

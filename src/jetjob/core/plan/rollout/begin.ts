@@ -1,5 +1,5 @@
 import { sameJson } from "../../../../lib/same-json.ts";
-import type { Rollout } from "../../ledger/ledger.ts";
+import type { Rollout } from "../../ledger/rollout-record.ts";
 import type { JobContext, RolloutContext } from "../../model/job-context.ts";
 import { describeSource } from "../../model/program.ts";
 import {

@@ -1,5 +1,6 @@
 import { jobNameOf } from "../../../../api/jetjob/labels-annotations-and-names.ts";
-import type { CopiedState, JobLedger } from "../../ledger/ledger.ts";
+import type { JobLedger } from "../../ledger/ledger.ts";
+import type { CopiedState } from "../../ledger/rollout-record.ts";
 import type { RolloutContext } from "../../model/job-context.ts";
 import { awaitTransition } from "../checks/job-in-transition.ts";
 import { type JobStep, record } from "../step/step.ts";

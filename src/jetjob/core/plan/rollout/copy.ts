@@ -1,7 +1,7 @@
 /** Suspends the old job and copies its last snapshot, because the engine deletes the snapshots of a canceled job. */
 
 import { snapshotCopyName } from "../../../../api/jetjob/labels-annotations-and-names.ts";
-import { isStillTransient } from "../../ledger/ledger.ts";
+import { isStillTransient } from "../../ledger/rollout-record.ts";
 import { availableMillisSince, findHelper, type RolloutContext } from "../../model/job-context.ts";
 import type { EngineJob, HelperFacts } from "../../model/observation.ts";
 import { droppedStages, stateFitsRevision } from "../checks/state-fits-revision.ts";

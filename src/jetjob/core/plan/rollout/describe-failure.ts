@@ -1,6 +1,6 @@
 /** Explains the last failed attempt of a rollout. */
 
-import { isStillTransient, type RolloutFailure } from "../../ledger/ledger.ts";
+import { isStillTransient, type RolloutFailure } from "../../ledger/rollout-record.ts";
 import type { RolloutContext } from "../../model/job-context.ts";
 import { uploadFits } from "../checks/upload-fits.ts";
 import { libraryRemedy } from "../step/class-remedies.ts";

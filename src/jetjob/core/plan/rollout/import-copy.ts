@@ -7,7 +7,8 @@
 import type { Millis } from "../../../../lib/millis.ts";
 import { toApiTimestamp } from "../../../../lib/truncate-text-and-format-time.ts";
 import type { ImportTask } from "../../desired/helper-inputs.ts";
-import { type Imported, type JobLedger, nextLedger, type Rollout } from "../../ledger/ledger.ts";
+import { type JobLedger, nextLedger } from "../../ledger/ledger.ts";
+import type { Imported, Rollout } from "../../ledger/rollout-record.ts";
 import { importedSnapshotName, importOfRollout, inheritedLoads } from "../../model/imported-state.ts";
 import { availableMillisSince, findHelper, type RolloutContext, timeOf } from "../../model/job-context.ts";
 import {
@@ -130,9 +131,12 @@ function createHelper({ imported, engine }: ImportContext, { task, attempt }: At
   );
 }
 
-function awaitRetry({ imported: { failure }, jetJob, now }: ImportContext): JobStep | undefined {
+function awaitRetry({ imported, jetJob, now }: ImportContext): JobStep | undefined {
+  const { failure } = imported;
   if (!failure || failure.generation !== jetJob.metadata.generation || now >= retryTime(failure)) return undefined;
-  return waitFor(describeImportFailure(failure, `the operator tries again at ${toApiTimestamp(retryTime(failure))}`));
+  return waitFor(
+    describeImportFailure(imported, failure, `the operator tries again at ${toApiTimestamp(retryTime(failure))}`),
+  );
 }
 
 /** A pod that was given up can write until it has ended. One that has reported is done, and a load always follows such a pod. */
@@ -179,7 +183,7 @@ function follow(context: ImportContext, attempt: Attempt): JobStep {
     );
   // A wait for the user would resume an old job that was suspended so that its maps could be cleared.
   if (imported.failure && imported.failure.generation === jetJob.metadata.generation)
-    return waitFor(describeImportFailure(imported.failure, "the operator is trying again"));
+    return waitFor(describeImportFailure(imported, imported.failure, "the operator is trying again"));
   const pod = `the pod of the Job ${helper.name}`;
   return attempt.task === "import"
     ? inProgress("Preparing", `${pod} is reading spec.startFrom.copy`, "the job's state from the copy")

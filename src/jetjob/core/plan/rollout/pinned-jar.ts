@@ -1,6 +1,6 @@
 /** A rollback needs the jar that the stable revision ran, but a tag or a ConfigMap can get other content at any time. */
 
-import type { Revision } from "../../ledger/ledger.ts";
+import type { Revision } from "../../ledger/revision-record.ts";
 import type { RolloutContext } from "../../model/job-context.ts";
 import { describeSource, type Program } from "../../model/program.ts";
 import { requestedRevision } from "../../model/requested-revision.ts";

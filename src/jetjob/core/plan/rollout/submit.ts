@@ -5,7 +5,9 @@
 
 import type { Millis } from "../../../../lib/millis.ts";
 import { stagingKey } from "../../desired/helper-inputs.ts";
-import { nextLedger, type RolloutFailure, type Start, type Submission } from "../../ledger/ledger.ts";
+import type { Submission } from "../../ledger/job-records.ts";
+import { nextLedger } from "../../ledger/ledger.ts";
+import type { RolloutFailure, Start } from "../../ledger/rollout-record.ts";
 import { availableMillisSince, type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
 import { formatStartTime } from "../../model/requested-revision.ts";
 import { agentsSupportStart } from "../checks/start-is-safe.ts";

@@ -2,15 +2,9 @@
 
 import { exponentialDelay } from "../../../../lib/backoff.ts";
 import type { Millis } from "../../../../lib/millis.ts";
-import type {
-  CopiedState,
-  JobLedger,
-  Revision,
-  Rollout,
-  RolloutFailure,
-  RolloutFields,
-  Start,
-} from "../../ledger/ledger.ts";
+import type { JobLedger } from "../../ledger/ledger.ts";
+import type { Revision } from "../../ledger/revision-record.ts";
+import type { CopiedState, Rollout, RolloutFailure, RolloutFields, Start } from "../../ledger/rollout-record.ts";
 import { findHelper, type JobContext, type RolloutContext, timeOf } from "../../model/job-context.ts";
 import { requestedRevision } from "../../model/requested-revision.ts";
 import { isDeletedProgram } from "../inherited-state.ts";

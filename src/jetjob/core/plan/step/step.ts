@@ -3,7 +3,8 @@
 import { type Obstacle, type Remedy, withNote, withRemedies } from "../../../../api/common/obstacle.ts";
 import { type JobBlockReason, type JobEventReason, jobBlockReasons } from "../../../../api/reasons/job-reasons.ts";
 import type { HelperRequest, UploadLimit } from "../../desired/helper-inputs.ts";
-import { type JobLedger, nextLedger, type Submission } from "../../ledger/ledger.ts";
+import type { Submission } from "../../ledger/job-records.ts";
+import { type JobLedger, nextLedger } from "../../ledger/ledger.ts";
 import type { Preparation } from "../../model/observation.ts";
 
 export type JobEffect =

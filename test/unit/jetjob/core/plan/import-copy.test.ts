@@ -123,6 +123,12 @@ describe("an interrupted load", () => {
     }
   });
 
+  test("says how to give the copy up if it keeps failing", () => {
+    const remedyAfter = (change: Change) => statusOf(settle(loading, change)).blockedBy?.[0]?.remedy;
+    expect(remedyAfter(failure(loading, "killed"))).toMatch(/revert the spec.*keep-state/);
+    expect(remedyAfter(failure(loading, "the member has left", true))).not.toContain("keep-state");
+  });
+
   test("a finished one is repeated if a member leaves before the submission", () => {
     const loaded = run(loading).find((one) => nextStep(one) === "Submit Submitting") ?? loading;
     expect(planJob(edit(loaded, { cluster: { members: ["a", "b", "d"] } }))).toMatchObject({

@@ -1,7 +1,8 @@
 import { describe, expect, test } from "vitest";
 import { planRollback } from "../../../../../src/cli/commands/job/rollback.ts";
 import { formatJobStamp, readJobStamp } from "../../../../../src/jetjob/core/ledger/job-stamp.ts";
-import type { JobLedger, Revision } from "../../../../../src/jetjob/core/ledger/ledger.ts";
+import type { JobLedger } from "../../../../../src/jetjob/core/ledger/ledger.ts";
+import type { Revision } from "../../../../../src/jetjob/core/ledger/revision-record.ts";
 import type { JobObservation } from "../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../src/jetjob/core/plan/plan.ts";
 import { connectorWarning } from "../../../../../src/jetjob/core/status/connector-warnings.ts";

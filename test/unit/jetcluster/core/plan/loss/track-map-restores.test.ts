@@ -16,6 +16,7 @@ import {
   trackMapRestores,
   withLoadRecorded,
 } from "../../../../../../src/jetcluster/core/plan/loss/track-map-restores.ts";
+import { describeIncompleteMap } from "../../../../../../src/jetcluster/core/status/archive/incomplete-map.ts";
 import { formedLedger, observe } from "../../observation-fixture.ts";
 
 const at = (hour: number) => `2020-01-01T0${hour}:00:00.000Z`;
@@ -179,6 +180,11 @@ test.each<[string, MapRestore["state"], Partial<Ledger>, string[] | undefined, s
   const records = follow([loadRecord(state)]);
   expect(records.map((each) => each.state)).toEqual(expected);
   expect(follow(records)).toEqual(records);
+});
+
+test("an interrupted load warns that other jobs are not held", () => {
+  const context = withJetJob(contextWith({ mapRestores: [loadRecord("Interrupted")] }), ["stock"]);
+  expect(describeIncompleteMap(context)?.note).toContain("other jobs");
 });
 
 test("a load is not completed by an earlier restore of its map", () => {

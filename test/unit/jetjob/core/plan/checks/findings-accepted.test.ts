@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { RestartRisk } from "../../../../../../src/hazelcast/state-shape.ts";
-import type { Revision } from "../../../../../../src/jetjob/core/ledger/ledger.ts";
+import type { Revision } from "../../../../../../src/jetjob/core/ledger/revision-record.ts";
 import type { JobObservation } from "../../../../../../src/jetjob/core/model/observation.ts";
 import { planJob } from "../../../../../../src/jetjob/core/plan/plan.ts";
 import { blockerOf, type Change, created, edit, failed, jar, ledgerOf, nextStep } from "../../job-fixture.ts";
