@@ -90,6 +90,17 @@ export const mutants: readonly Mutant[] = [
     workloads: ["settings fail on the members"],
   },
   {
+    name: "forgets that the members have refused the settings",
+    caughtBy: "refusedSettingsAreNotWritten",
+    plan: mutateObservation((seen) => {
+      const { statefulSet } = seen;
+      if (!statefulSet?.settings || !observedLedger(seen)?.stopped) return seen;
+      const { refused: _, ...settings } = statefulSet.settings;
+      return { ...seen, statefulSet: { ...statefulSet, settings } };
+    }),
+    workloads: ["settings stay refused"],
+  },
+  {
     name: "does not count the edits of settings in place",
     caughtBy: "settingsMatchSpec",
     plan: mutateEffect((effect) =>

@@ -1,13 +1,20 @@
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { readSettingsRecord } from "../../src/jetcluster/core/model/settings/settings-record.ts";
+import { resources } from "../../src/kube/resource-types.ts";
+import { applyMergePatch } from "../../src/lib/merge-patch.ts";
+import { naming } from "../naming.ts";
 import { noFaults } from "./faults.ts";
 import { invariants } from "./invariants/all.ts";
 import { crashLane, stormLane } from "./lanes.ts";
+import type { StoredObject } from "./model/api-server.ts";
 import { specialEntries } from "./model/settings-agents.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
-import { settingsWorkloads, withMaps } from "./settings-workloads.ts";
+import { isRefused, settingsWorkloads, withMaps } from "./settings-workloads.ts";
+import { clusterName } from "./stored-cluster.ts";
 import { until } from "./until.ts";
-import { edit, isSteady } from "./user-actions.ts";
+import { deletePod, edit, isSteady, isStopped, makeUnschedulable, restart } from "./user-actions.ts";
 import { World } from "./world.ts";
 
 async function runningCluster(more: JetClusterSpecInput = {}) {
@@ -25,7 +32,7 @@ async function runningCluster(more: JetClusterSpecInput = {}) {
     const reason = world.cluster?.status?.conditions?.find(({ type }) => type === "Reconciling")?.reason;
     return [uids().filter((uid) => !before.includes(uid)).length, reason];
   };
-  return { world, change };
+  return { world, change, uids };
 }
 
 const closedWindow = { maintenanceWindows: [{ name: "june", schedule: "0 0 1 6 *", durationSeconds: 3_600 }] };
@@ -47,6 +54,122 @@ test("a mistake is refused, and no member gets it", async () => {
   const maps = world.engine.members.map((member) => world.settingsAgents.settingsOf(member)?.map);
   expect(maps).toEqual(Array(3).fill(withMaps(60).config.hazelcast.map));
   expect(await change(withMaps(60))).toEqual([0, "Settled"]);
+});
+
+/** The edit also removes the entry `orders`. */
+async function refusedEdit(more: JetClusterSpecInput = {}) {
+  const original = withMaps(60, "orders");
+  const { world, change, uids } = await runningCluster({ ...original, ...more });
+  expect(await change(withMaps(30, specialEntries.invalid), 10_000)).toEqual([0, "Blocked"]);
+  async function expectOriginalSettings(): Promise<void> {
+    await until(world, (now) => isSteady(now) && isRefused(now));
+    const maps = world.engine.joined.map((member) => world.settingsAgents.settingsOf(member)?.map);
+    expect(maps).toEqual(Array(more.replicas ?? 3).fill(original.config.hazelcast.map));
+  }
+  return { world, change: (edited: JetClusterSpecInput) => change(edited, 150_000), uids, original, expectOriginalSettings };
+}
+
+async function stop(world: World): Promise<void> {
+  edit({ suspend: true }).act(world);
+  await until(world, (now) => isStopped(now) && now.pods.length === 0);
+}
+
+function patch({ api }: World, resource: typeof resources.pods, name: string, fields: object): void {
+  api.change("person", resource, name, (object) => applyMergePatch(object, { ...fields }) as object as StoredObject);
+}
+
+/** The next operator process finds a template that differs from its own. */
+function upgradeOperator(world: World, annotations: object = {}): void {
+  for (const process of world.operators.filter(({ alive }) => alive)) world.crashed(process);
+  const metadata = { annotations: { [annotation.templateHash]: "earlier" } };
+  for (const pod of world.pods) patch(world, resources.pods, pod.metadata.name, { metadata });
+  patch(world, resources.statefulSets, clusterName, {
+    metadata: { annotations: { ...metadata.annotations, ...annotations } },
+    spec: { template: { metadata } },
+  });
+}
+
+const recordOf = ({ statefulSet }: World) =>
+  readSettingsRecord(statefulSet?.metadata.annotations?.[annotation.settings]);
+
+describe("after a refused edit", () => {
+  test("a stop saves with the members' own entries, and the start restores into the same settings", async () => {
+    const { world, expectOriginalSettings } = await refusedEdit();
+    const saves: string[] = [];
+    world.api.listen(({ resource, type, object }) => {
+      if (resource === resources.jobs && type === "ADDED") saves.push(JSON.stringify(object.spec));
+    });
+    await stop(world);
+    const [, declared] = /declared(.*?)\]/.exec(saves.at(-1) ?? "") ?? [];
+    expect([declared?.includes("orders"), declared?.includes(specialEntries.invalid)]).toEqual([true, false]);
+    edit({ suspend: false }).act(world);
+    await expectOriginalSettings();
+    expect(world.events.map(({ reason }) => reason)).toContain("RestoreCompleted");
+  });
+
+  test("the only member comes back from a drain without the edit", async () => {
+    const { world, expectOriginalSettings } = await refusedEdit({ replicas: 1 });
+    deletePod(0).act(world);
+    await until(world, isStopped);
+    await expectOriginalSettings();
+  });
+
+  test("a pod that cannot run does not get the edit", async () => {
+    const { world, expectOriginalSettings } = await refusedEdit();
+    makeUnschedulable(2).act(world);
+    deletePod(2).act(world);
+    await world.timeline.advance(600_000);
+    makeUnschedulable(undefined).act(world);
+    await expectOriginalSettings();
+  });
+
+  test.each(["has", "has not"])("an upgrade from an operator that %s recorded it restarts nothing", async (has) => {
+    const { world, uids, expectOriginalSettings } = await refusedEdit();
+    const before = uids();
+    const unrecorded = { [annotation.settings]: JSON.stringify({ ...recordOf(world), refused: undefined }) };
+    upgradeOperator(world, has === "has" ? {} : unrecorded);
+    await world.timeline.advance(90_000);
+    await expectOriginalSettings();
+    expect(uids()).toEqual(before);
+    await stop(world);
+    edit({ suspend: false }).act(world);
+    await expectOriginalSettings();
+  });
+
+  test.each([1, 3])("with %i members, a requested restart waits for the revert", async (replicas) => {
+    const { world, change, original } = await refusedEdit({ replicas });
+    restart().act(world);
+    expect(await change({})).toEqual([0, "Blocked"]);
+    expect(await change(original)).toEqual([replicas, "Settled"]);
+  });
+
+  test("a start with another change waits for the revert, and says so", async () => {
+    const { world, change, original } = await refusedEdit();
+    await stop(world);
+    expect(await change({ suspend: false, jvm: { heapPercent: 50 } })).toEqual([0, "Blocked"]);
+    expect(world.cluster?.status?.blockedBy).toMatchObject([{ check: "InvalidSettings", remedy: naming("revert") }]);
+    expect(await change(original)).toEqual([3, "Settled"]);
+  });
+
+  test("a correction while the cluster is stopped applies at the start", async () => {
+    const { world, change } = await refusedEdit();
+    await stop(world);
+    expect(await change({ ...withMaps(30), suspend: false })).toEqual([3, "Settled"]);
+  });
+
+  test("the edit applies in place once the entries are corrected", async () => {
+    const { world, change } = await refusedEdit();
+    world.settingsAgents.areEntriesCorrected = true;
+    expect(await change({})).toEqual([0, "Settled"]);
+    expect(recordOf(world)?.refused).toBeUndefined();
+  });
+
+  test("the members restart once the entries are corrected, if the rest of the edit needs that", async () => {
+    const { world, change } = await runningCluster(withMaps(60, specialEntries.inUse));
+    expect(await change(withMaps(60, specialEntries.invalid), 10_000)).toEqual([0, "Blocked"]);
+    world.settingsAgents.areEntriesCorrected = true;
+    expect(await change({}, 240_000)).toEqual([3, "Settled"]);
+  });
 });
 
 test("the members restart for an edit that they refuse, that fails on them, or that comes with another change", async () => {

@@ -3,7 +3,7 @@
 import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { archiveActions } from "./archive-user-actions.ts";
 import { specialEntries } from "./model/settings-agents.ts";
-import { allJobsRun, crash, edit, isSteady, isStopped, submit } from "./user-actions.ts";
+import { allJobsRun, crash, edit, isSteady, isStopped, restart, submit } from "./user-actions.ts";
 import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
@@ -26,6 +26,9 @@ const soon = { pause: [0, 4_000] } as const;
 const matchesSpec = ({ cluster }: World) =>
   cluster?.status?.observedGeneration === cluster?.metadata.generation &&
   cluster?.status?.conditions?.some(({ reason }) => reason === "Settled") === true;
+
+export const isRefused = ({ cluster }: World) =>
+  cluster?.status?.blockedBy?.some(({ check }) => check === "InvalidSettings") === true;
 
 export const settingsWorkloads: readonly Workload[] = [
   {
@@ -75,6 +78,18 @@ export const settingsWorkloads: readonly Workload[] = [
       job,
       edit(withMaps(60, specialEntries.invalid), whenJobsRun),
       edit(withMaps(60, specialEntries.usedMeanwhile), soon),
+    ],
+  },
+  {
+    name: "settings stay refused through a stop and a requested restart",
+    spec,
+    acts: [
+      job,
+      edit(withMaps(60, specialEntries.invalid), whenJobsRun),
+      edit({ suspend: true }, { when: isRefused }),
+      edit({ suspend: false }, { when: isStopped }),
+      restart({ when: isRefused }),
+      edit(withMaps(60), { pause: [20_000, 40_000] }),
     ],
   },
 ];

@@ -3,7 +3,12 @@
 import { z } from "zod";
 
 const reason = z.string().transform((encoded) => Buffer.from(encoded, "base64").toString());
-const refusal = z.object({ kind: z.enum(["NeedsRestart", "Invalid"]), reason });
+const refusal = z.object({
+  kind: z.enum(["NeedsRestart", "Invalid"]),
+  reason,
+  /** Set if the agent has failed unexpectedly, which says nothing about the settings. */
+  isFailure: z.literal(true).optional(),
+});
 
 /** A member's answer to edited settings. `Invalid` ones would also do harm after a restart. */
 export const settingsVerdictSchema = z.union([z.object({ kind: z.enum(["Accepted", "Checking"]) }), refusal]);

@@ -203,8 +203,10 @@ export const tlsTiming = {
 } as const;
 
 export const settingsTiming = {
-  /** How long a connected member may stay silent or without the new file. The kubelet needs up to 90 seconds by itself. */
+  /** How long a connected member may stay silent, fail its check or lack the new file. The kubelet needs up to 90 seconds by itself. */
   timeoutMillis: 180_000,
   /** How often a refused edit is checked again. */
   recheckMillis: 60_000,
+  /** How often a check that has failed is repeated. Each reads all entries, and may have exhausted the heap. */
+  retryMillis: 20_000,
 } as const;

@@ -118,6 +118,20 @@ test("a mistake reaches no member, and the log level changes in place", async ()
   expect([await memberUuids(), await countInLogs("Applied the settings")]).toEqual([uuids, applied + 3]);
 });
 
+test("a stop and a start restore into the earlier settings while a mistake is refused", async () => {
+  const mistake = { map: { sessions: { indexes: [{ attributes: ["owner"] }] } } };
+  await cluster.apply(specWith(mistake));
+  await waitForBlockerContaining(cluster, "owner");
+  await cluster.apply(specWith(mistake, { suspend: true }));
+  await cluster.waitFor("the stop", ({ status }) => status?.replicas === 0 && !status.operation);
+  await cluster.apply(specWith(mistake));
+  await cluster.waitFor("the start", ({ status }) => status?.readyMembers === 3 && !status.operation);
+  expect((await waitForBlockerContaining(cluster, "owner")).check).toBe("InvalidSettings");
+  expect(await cluster.kubectl("get", "configmap", "shop-config", "-o=jsonpath={.data}")).not.toContain("owner");
+  await cluster.apply(specWith(shortLived));
+  await cluster.ready(3);
+});
+
 test("an entry that gives a map in use other backups replaces the members, which start with all settings", async () => {
   const uuids = await memberUuids();
   await cluster.apply(specWith({ map: { ...shortLived.map, sessions: { "backup-count": 2 } } }, { logLevel: "WARN" }));

@@ -85,6 +85,7 @@ describe.each(enginesToTest().filter((version) => !version.startsWith("4.")))("o
     await first.command("fill blobs 300 10");
     await first.command("put sessions old -1 -1");
     await first.command("hold queue waiting 0 3");
+    await first.command("forgetful theirs");
   }, 240_000);
   afterAll(() => cluster?.[Symbol.asyncDispose]());
 
@@ -164,6 +165,18 @@ describe.each(enginesToTest().filter((version) => !version.startsWith("4.")))("o
       "map other",
     ],
     ["an index on a missing attribute", { map: { sessions: index("owner") } }, "Invalid", "owner"],
+    [
+      "a name that a client has configured",
+      { map: { theirs: { "max-idle-seconds": 5 } } },
+      "NeedsRestart",
+      "map theirs",
+    ],
+    [
+      "a bad index beside that name",
+      { map: { theirs: { "max-idle-seconds": 5 }, sessions: index("owner") } },
+      "Invalid",
+      "owner",
+    ],
     ["an index on values that have no order", { map: { blobs: index("this") } }, "Invalid", "Comparable"],
     ["another index under the same name", { map: { blobs: index("this", "keys") } }, "Invalid", "another name"],
     ["two patterns that match equally", { map: { "ou*": {}, "*ut": {} } }, "Invalid", "map out"],

@@ -20,6 +20,7 @@ import { quorumBaseCoversMembers } from "./quorum-base.ts";
 import { quorumNotForgotten } from "./quorum-not-forgotten.ts";
 import { readyIsAccurate } from "./ready-is-accurate.ts";
 import { contentInvariants } from "./recovered-content.ts";
+import { refusedSettingsAreNotWritten } from "./refused-settings.ts";
 import { rejectionsAreReported } from "./rejections-reported.ts";
 import { resumeOnQuorum } from "./resume-on-quorum.ts";
 import { saveFailureIsCurrent } from "./save-failure-is-current.ts";
@@ -65,4 +66,5 @@ export const invariants: readonly Invariant[] = [
   ...defaultTlsInvariants,
   upgradeAccepted,
   settingsMatchSpec,
+  refusedSettingsAreNotWritten,
 ];

@@ -34,6 +34,8 @@ const hasEntry = (file: string, name: string) => at(mapsIn(file), [name]) !== un
 const needsRestart = { kind: "NeedsRestart", reason: "a map is in use" } as const;
 
 export class SettingsAgents {
+  /** Set once the user has corrected the entries on which the index of the invalid entry fails. */
+  areEntriesCorrected = false;
   readonly #world: World;
   readonly #configMap: string;
   /** By pod UID. */
@@ -52,6 +54,10 @@ export class SettingsAgents {
     return file === undefined ? undefined : { map: mapsIn(file), logLevel: header(file, "log-level") };
   }
 
+  hasMistake(file: string): boolean {
+    return hasEntry(file, specialEntries.invalid) && !this.areEntriesCorrected;
+  }
+
   readonly client: SettingsClient = {
     report: async ({ address }) => {
       const agent = this.#reach(address.host);
@@ -60,7 +66,7 @@ export class SettingsAgents {
     check: async ({ address }, file) => {
       const agent = this.#reach(address.host);
       if (!agent) return unknown("NoAnswer", "no answer");
-      if (hasEntry(file, specialEntries.invalid)) return known({ kind: "Invalid", reason: "an index fails" });
+      if (this.hasMistake(file)) return known({ kind: "Invalid", reason: "an index fails" });
       return known(removesEntryInUse(agent, file) ? needsRestart : { kind: "Accepted" });
     },
   };

@@ -8,30 +8,37 @@ final class LogLevel {
     private static volatile String changedTo;
 
     private final String wanted;
-    /** Null if the level stays as it is. */
-    private final Method setRootLevel;
+    private final boolean isCurrent;
 
-    LogLevel(SettingsFile file) throws Refusal {
+    LogLevel(SettingsFile file) {
         wanted = file.logLevel();
-        boolean isCurrent = wanted.equals(changedTo == null ? SettingsWatcher.logLevelAtStart() : changedTo);
-        try {
-            setRootLevel = isCurrent
-                    ? null
-                    : Class.forName("org.apache.logging.log4j.core.config.Configurator")
-                            .getMethod("setRootLevel", Class.forName("org.apache.logging.log4j.Level"));
-        } catch (ReflectiveOperationException absent) {
-            throw Refusal.needsRestart("the member does not log with Log4j 2");
+        isCurrent = wanted.equals(changedTo == null ? SettingsWatcher.logLevelAtStart() : changedTo);
+    }
+
+    void requireNoRestart() throws Refusal {
+        if (!isCurrent) {
+            findSetter();
         }
     }
 
-    void apply() throws ReflectiveOperationException {
-        if (setRootLevel == null) {
+    void apply() throws Refusal, ReflectiveOperationException {
+        if (isCurrent) {
             return;
         }
+        Method setRootLevel = findSetter();
         // The start script keeps the level of a spec without logLevel in this variable.
         String name = wanted.isEmpty() ? System.getenv().getOrDefault("DEFAULT_LOGGING_LEVEL", "INFO") : wanted;
         Class<?> level = setRootLevel.getParameterTypes()[0];
         setRootLevel.invoke(null, level.getMethod("toLevel", String.class).invoke(null, name));
         changedTo = wanted;
+    }
+
+    private static Method findSetter() throws Refusal {
+        try {
+            return Class.forName("org.apache.logging.log4j.core.config.Configurator")
+                    .getMethod("setRootLevel", Class.forName("org.apache.logging.log4j.Level"));
+        } catch (ReflectiveOperationException absent) {
+            throw Refusal.needsRestart("the member does not log with Log4j 2");
+        }
     }
 }

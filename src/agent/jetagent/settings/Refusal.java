@@ -9,8 +9,8 @@ import java.util.Base64;
 final class Refusal extends Exception {
     private final String kind;
 
-    private Refusal(String kind, String reason) {
-        super(reason);
+    private Refusal(String kind, String reason, Throwable unexpected) {
+        super(reason, unexpected);
         this.kind = kind;
     }
 
@@ -24,20 +24,21 @@ final class Refusal extends Exception {
     }
 
     static Refusal invalid(String reason) {
-        return new Refusal("Invalid", reason);
+        return new Refusal("Invalid", reason, null);
     }
 
     static Refusal needsRestart(String reason) {
-        return new Refusal("NeedsRestart", reason);
+        return new Refusal("NeedsRestart", reason, null);
     }
 
-    /** A restart also applies what the agent has unexpectedly failed to check or to apply. */
+    /** A restart also applies what the agent has unexpectedly failed to apply. The operator repeats a failed check first. */
     static Refusal of(Throwable failure) {
-        return failure instanceof Refusal ? (Refusal) failure : needsRestart("the agent failed with " + failure);
+        return failure instanceof Refusal ? (Refusal) failure : new Refusal("NeedsRestart", "the agent failed with " + failure, failure);
     }
 
     String toJson() {
         String reason = Base64.getEncoder().encodeToString(getMessage().getBytes(UTF_8));
-        return "{\"kind\":\"" + kind + "\",\"reason\":\"" + reason + "\"}";
+        String failure = getCause() == null ? "" : ",\"isFailure\":true";
+        return "{\"kind\":\"" + kind + "\",\"reason\":\"" + reason + "\"" + failure + "}";
     }
 }

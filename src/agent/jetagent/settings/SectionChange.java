@@ -1,5 +1,7 @@
 package jetagent.settings;
 
+import static java.util.stream.Collectors.toList;
+
 import com.hazelcast.config.Config;
 import com.hazelcast.config.InvalidConfigurationException;
 import com.hazelcast.config.NamedConfig;
@@ -31,20 +33,25 @@ final class SectionChange {
 
     /** Hazelcast itself validates an entry only when a data structure first uses it. */
     void validate() throws Refusal, ReflectiveOperationException {
-        for (Map.Entry<String, NamedConfig> entry : after.entrySet()) {
-            String name = entry.getKey();
-            if (entry.getValue().equals(before.get(name))) {
-                continue;
-            }
+        for (String name : editedNames()) {
             try {
-                section.validate(entry.getValue());
+                section.validate(after.get(name));
             } catch (RuntimeException rejected) {
                 throw Refusal.invalid(describe(name), rejected);
             }
+        }
+    }
+
+    void requireNotConfiguredByClients() throws Refusal, ReflectiveOperationException {
+        for (String name : editedNames()) {
             if (section.dynamicEntries().containsKey(name)) {
                 throw Refusal.needsRestart("a client or a restore has also configured " + describe(name));
             }
         }
+    }
+
+    private List<String> editedNames() {
+        return after.keySet().stream().filter(name -> !after.get(name).equals(before.get(name))).collect(toList());
     }
 
     void requireSameForStructuresInUse() throws Refusal, ReflectiveOperationException {

@@ -45,6 +45,11 @@ final class SettingsChange {
         if (ConfigSection.prefersDynamicEntries(member)) {
             throw Refusal.needsRestart("the member prefers the configurations of clients");
         }
+        change.maps.requireNotConfiguredByClients();
+        for (SectionChange section : change.others) {
+            section.requireNotConfiguredByClients();
+        }
+        change.logLevel.requireNoRestart();
         change.requireNoRestart();
         return change;
     }

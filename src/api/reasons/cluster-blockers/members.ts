@@ -23,7 +23,8 @@ export const memberReasons = {
     resolution: "RefusedEdit",
     meaning:
       "A member has found a mistake in the edited [settings of a data structure](changing-a-cluster.md#settings-that-change-in-place). No member has the edit.",
-    advice: "Correct or revert the edit. A restart or a stop would apply it without this check.",
+    advice:
+      "Correct or revert the edit. Until then, the members start with their earlier settings, and other changes of the pods wait.",
   },
   SettingsPending: {
     resolution: "Transient",

@@ -273,9 +273,11 @@ function settingsPatch({ settings }: Extract<Effect, { kind: "WriteLedger" }>, n
   if (!settings) return [];
   const annotations = {
     [annotation.settings]: JSON.stringify(settings.record),
-    [annotation.specHash]: settings.specHash,
-    // A new entry can take a map away from a pattern that has a MapStore.
-    [annotation.mapStores]: JSON.stringify(mapStoresFromSpec(now.cluster.spec)),
+    ...(settings.specHash !== undefined && {
+      [annotation.specHash]: settings.specHash,
+      // A new entry can take a map away from a pattern that has a MapStore.
+      [annotation.mapStores]: JSON.stringify(mapStoresFromSpec(now.cluster.spec)),
+    }),
   };
   return Object.entries(annotations).map(([name, value]) => ({ op: "add", path: annotationPath(name), value }));
 }

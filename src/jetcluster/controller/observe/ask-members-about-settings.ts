@@ -12,7 +12,7 @@ import type { Logger } from "../../../observability/logger.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
 import type { KnownMember } from "../../core/model/membership/member-facts.ts";
 import type { Observation } from "../../core/model/observation.ts";
-import { editForMembers, wasChangedInPlace } from "../../core/model/settings/edit-in-place.ts";
+import { editForMembers, standingRefusal, wasChangedInPlace } from "../../core/model/settings/edit-in-place.ts";
 import type { DesiredSettings, MemberSettings } from "../../core/model/settings/settings-facts.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
 import { notPaused } from "../../core/plan/checks/preconditions.ts";
@@ -25,8 +25,13 @@ export interface MemberSettingsState extends FileRefreshState {
   settingsAnswers?: { readonly question: string; readonly byMember: ReadonlyMap<string, Kept> } | undefined;
 }
 
-/** `Silent` is a member that has not answered, and `Behind` is one that lacks the file. */
-type Outcome = SettingsVerdict | SettingsReport["outcome"] | { readonly kind: "Silent" } | { readonly kind: "Behind" };
+/** `Silent` is a member that has not answered, `Failed` one whose check has ended without a verdict, and `Behind` one that lacks the file. */
+type Outcome =
+  | SettingsVerdict
+  | SettingsReport["outcome"]
+  | { readonly kind: "Silent" }
+  | { readonly kind: "Failed"; readonly cause: string }
+  | { readonly kind: "Behind" };
 
 interface Kept {
   readonly pod: string;
@@ -68,7 +73,10 @@ export function createMemberSettingsSource(deps: Dependencies): MemberSettingsSo
         now: observation.now,
       });
       if (!answers) return undefined;
-      return editForMembers(observation) ? { verdicts: answers.map(toVerdict) } : { behind: answers.flatMap(toBehind) };
+      if (!editForMembers(observation)) return { behind: answers.flatMap(toBehind) };
+      // Only a real verdict withdraws a refusal.
+      const timeOut = (kept: Kept) => (standingRefusal(observation) ? undefined : overdueVerdict(kept));
+      return { verdicts: answers.map((kept) => timeOut(kept) ?? toVerdict(kept)) };
     },
   };
 }
@@ -109,6 +117,7 @@ async function collectAnswers(
 /** An invalid edit is checked again, because the user may have corrected the entries on which an index failed. */
 function lifetimeMillis({ outcome: { kind } }: Kept): number {
   if (kind === "Invalid") return settingsTiming.recheckMillis;
+  if (kind === "Failed") return settingsTiming.retryMillis;
   return kind === "Accepted" || kind === "Applied" || kind === "NeedsRestart" ? Number.POSITIVE_INFINITY : 0;
 }
 
@@ -116,10 +125,14 @@ function showsLack(kept: Kept | undefined): boolean {
   return kept !== undefined && (kept.hasLacked || ["Accepted", "Behind", "Applying"].includes(kept.outcome.kind));
 }
 
+/** A refusal or a failure lasts until the next verdict. A slow check that always fails would otherwise never become overdue. */
 function nextKept(last: Kept | undefined, next: Kept): Kept {
-  const isUndecided = next.outcome.kind === "Checking" || next.outcome.kind === "Silent";
-  if (last?.outcome.kind === "Invalid" && isUndecided) return last;
-  return last?.outcome.kind === next.outcome.kind ? { ...next, since: last.since } : next;
+  const { kind } = next.outcome;
+  if (last?.outcome.kind === "Invalid" || last?.outcome.kind === "Failed") {
+    if (kind === "Checking") return last;
+    if (kind === "Silent" || kind === "Failed") return { ...last, askedAt: next.askedAt };
+  }
+  return last?.outcome.kind === kind ? { ...next, since: last.since } : next;
 }
 
 const silent = { kind: "Silent" } as const;
@@ -138,11 +151,13 @@ async function askForVerdict(
   if ("reason" in outcome) return { kind: "NeedsRestart", reason: outcome.reason };
   if (outcome.kind === "Applying") return { kind: "Checking" };
   const verdict = await engine.check(target, file, signal);
-  return verdict.known ? verdict.value : withoutAnswer(verdict);
+  if (!verdict.known) return withoutAnswer(verdict);
+  const { value } = verdict;
+  return "reason" in value && value.isFailure ? { kind: "Failed", cause: value.reason } : value;
 }
 
 function withoutAnswer({ why, reason }: Extract<Answer<unknown>, { known: false }>): Outcome {
-  return why === "NoAnswer" ? silent : { kind: "NeedsRestart", reason };
+  return why === "NoAnswer" ? silent : { kind: "Failed", cause: reason };
 }
 
 async function askForProgress(
@@ -158,10 +173,17 @@ async function askForProgress(
 
 const isOverdue = ({ since, askedAt }: Kept) => askedAt - since >= settingsTiming.timeoutMillis;
 
-function toVerdict(kept: Kept): NonNullable<MemberSettings["verdicts"]>[number] {
+type MemberVerdict = NonNullable<MemberSettings["verdicts"]>[number];
+
+function overdueVerdict(kept: Kept): MemberVerdict | undefined {
   const { pod, outcome } = kept;
+  if (!isOverdue(kept)) return undefined;
+  if (outcome.kind === "Failed") return { pod, kind: "NeedsRestart", reason: outcome.cause };
+  return outcome.kind === "Silent" ? { pod, kind: "NeedsRestart", reason: "it does not answer" } : undefined;
+}
+
+function toVerdict({ pod, outcome }: Kept): MemberVerdict {
   if ("reason" in outcome) return { pod, ...outcome };
-  if (outcome.kind === "Silent" && isOverdue(kept)) return { pod, kind: "NeedsRestart", reason: "it does not answer" };
   return { pod, kind: outcome.kind === "Accepted" ? "Accepted" : "Checking" };
 }
 

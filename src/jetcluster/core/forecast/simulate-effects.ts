@@ -121,7 +121,9 @@ function withSettings(
   written: Extract<Effect, { kind: "WriteLedger" }>["settings"],
 ): Observation {
   const { statefulSet, settings } = observation;
-  if (!written || !statefulSet || !settings?.edit) return observation;
+  if (!written || !statefulSet) return observation;
+  if (written.specHash === undefined || !settings?.edit)
+    return { ...observation, statefulSet: { ...statefulSet, settings: written.record } };
   return {
     ...observation,
     statefulSet: { ...statefulSet, settings: written.record, specHash: written.specHash },

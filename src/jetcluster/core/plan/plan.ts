@@ -33,6 +33,7 @@ import { postponeChange } from "./lifecycle/choose-restart-or-rolling-update.ts"
 import { finishDeletion, syncFinalizer } from "./lifecycle/deletion.ts";
 import { endUnneededAcceptance } from "./lifecycle/end-eviction-acceptance.ts";
 import { startUpload, trackUpload, uploadWhileStopped } from "./lifecycle/keep-bucket-current.ts";
+import { trackRefusedSettings } from "./lifecycle/keep-refused-settings-out.ts";
 import { overrideClusterState } from "./lifecycle/override-cluster-state.ts";
 import { recordMemoryRisk } from "./lifecycle/record-memory-risk.ts";
 import { recoverLedger } from "./lifecycle/recover-ledger.ts";
@@ -72,6 +73,7 @@ const rules: readonly Rule[] = [
     // These rules record facts. They come before the operations, which may wait for hours.
     adoptLedger,
     enforceReplicas,
+    trackRefusedSettings,
     finishInterimBackup,
     trackUpload,
     deleteUnwantedArchiveJob,

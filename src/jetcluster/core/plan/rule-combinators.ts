@@ -3,6 +3,7 @@
 import { type ClusterContext, hasLedger, type LedgerContext } from "../model/cluster-context.ts";
 import type { Gate } from "./checks/gates.ts";
 import { startInterimBackup } from "./lifecycle/back-up-held-minority.ts";
+import { unlessSettingsRefused } from "./lifecycle/keep-refused-settings-out.ts";
 import { repair } from "./repair-stuck-pods.ts";
 import { type Step, waitOrBlocked } from "./step/step.ts";
 
@@ -38,7 +39,7 @@ export function withRepair(rules: readonly Rule<LedgerContext>[]): Rule {
   return (context) => {
     if (!hasLedger(context)) return undefined;
     const step = firstStep(context, rules);
-    const repaired = step && (repair(context, step) ?? step);
+    const repaired = step && unlessSettingsRefused(context, repair(context, step) ?? step);
     return repaired?.kind === "effect" ? repaired : (startInterimBackup(context) ?? repaired);
   };
 }

@@ -23,7 +23,8 @@ const reasonByEffectKind: {
     if (from === 0) return "Starting";
     return to > from ? "ScalingUp" : "ScalingDown";
   },
-  WriteLedger: ({ ledger, settings }, before) => (settings ? "SettingsChanged" : completionReason(before, ledger)),
+  WriteLedger: ({ ledger, settings }, before) =>
+    settings?.specHash ? "SettingsChanged" : completionReason(before, ledger),
   WriteTemplate: () => "WriteTemplate",
   DeletePod: () => "MemberReplaced",
   DeleteClaim: () => "DeleteClaim",

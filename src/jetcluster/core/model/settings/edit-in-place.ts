@@ -4,6 +4,7 @@ import type { SettingsVerdict } from "../../../../hazelcast/agent/settings-repor
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import type { Observation } from "../observation.ts";
 import type { SettingsEdit } from "./settings-facts.ts";
+import type { SettingsRefusal } from "./settings-record.ts";
 
 /** The longest part of a member's reason that a message quotes. */
 export const reasonLimit = 400;
@@ -27,6 +28,16 @@ export function isEditInPlace(facts: Facts): boolean {
   const verdicts = facts.memberSettings?.verdicts ?? [];
   const has = (wanted: SettingsVerdict["kind"]) => verdicts.some(({ kind }) => kind === wanted);
   return editForMembers(facts) !== undefined && (has("Invalid") || has("Checking") || !has("NeedsRestart"));
+}
+
+/** Returns the recorded refusal if the spec still has those settings. Another operator version may hash them differently. */
+export function standingRefusal({
+  statefulSet,
+  settings,
+  specHash,
+}: Pick<Observation, "statefulSet" | "settings" | "specHash">): SettingsRefusal | undefined {
+  const refused = statefulSet?.settings?.refused;
+  return refused?.specHash === specHash || refused?.hash === settings?.hash ? refused : undefined;
 }
 
 /** Returns a clause for a message, or an empty string unless a member has answered that the edit needs a restart. */

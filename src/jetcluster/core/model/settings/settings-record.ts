@@ -5,6 +5,10 @@
 
 import { z } from "zod";
 
+/** The hashes of the settings that a member has refused, and of the spec that had them. */
+const settingsRefusal = z.object({ hash: z.string(), specHash: z.string(), reason: z.string() });
+export type SettingsRefusal = z.output<typeof settingsRefusal>;
+
 const settingsRecord = z.object({
   /** The key in the hash of the current template. */
   key: z.string(),
@@ -14,6 +18,7 @@ const settingsRecord = z.object({
   edits: z.int(),
   /** Set while the members may have started with other settings. */
   inPlace: z.literal(true).optional(),
+  refused: settingsRefusal.optional(),
 });
 export type SettingsRecord = z.output<typeof settingsRecord>;
 

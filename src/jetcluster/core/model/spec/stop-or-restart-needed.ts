@@ -23,10 +23,11 @@ export function isStopRequested({
 
 /**
  * Returns whether the user changed the part of the spec that determines the pods. A template that differs only because
- * the operator was upgraded does not count, and remains pending.
+ * the operator was upgraded does not count, and remains pending. Nor does an edit of settings that the members have refused.
  */
 export function podSpecChanged({ statefulSet, specHash }: Observation): boolean {
-  return statefulSet?.specHash !== undefined && statefulSet.specHash !== specHash;
+  if (statefulSet?.specHash === undefined) return false;
+  return statefulSet.specHash !== specHash && statefulSet.settings?.refused?.specHash !== specHash;
 }
 
 /**

@@ -5,21 +5,24 @@
 
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
-import { editCommand } from "../../messages/kubectl-commands.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
 import { anyPodStuck, noPodRuns } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import { heldPods } from "../../model/pods/held-pods.ts";
 import { editForMembers, isEditInPlace, membersBehind, reasonLimit } from "../../model/settings/edit-in-place.ts";
 import { recordForRestart, recordInPlace } from "../../model/settings/settings-record.ts";
-import { isStopRequested } from "../../model/spec/stop-or-restart-needed.ts";
+import { isStopRequested, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { runningBackups } from "../checks/jet-jobs-and-lock.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Blocker, type Step, waitFor, waitOrBlocked } from "../step/step.ts";
+import { settingsNotRefused } from "./keep-refused-settings-out.ts";
 
 /** @returns undefined if the edit needs a restart. A pod that cannot run may need exactly the new settings. */
 export function changeSettingsInPlace(context: LedgerContext): Step | undefined {
   const { settings, statefulSet, specHash } = context;
+  const refusal = settingsNotRefused(context);
+  // Another change that waits for the refused settings may be what makes the cluster healthy.
+  if (refusal) return waitOrBlocked(podSpecChanged(context) ? refusal : (healthy(context) ?? refusal));
   if (!settings || !statefulSet?.settings || !isEditInPlace(context)) return undefined;
   if (noPodRuns(context) || anyPodStuck(context)) return undefined;
   const blocker = healthy(context) ?? acceptedByAll(context) ?? noBackupOfEntries(context);
@@ -32,17 +35,8 @@ export function changeSettingsInPlace(context: LedgerContext): Step | undefined 
   );
 }
 
-function acceptedByAll({ memberSettings, cluster, pods }: LedgerContext): Blocker | undefined {
+function acceptedByAll({ memberSettings, pods }: LedgerContext): Blocker | undefined {
   const verdicts = memberSettings?.verdicts;
-  const invalid = verdicts?.find(({ kind }) => kind === "Invalid");
-  if (invalid?.kind === "Invalid") {
-    return {
-      check: "InvalidSettings",
-      observed: `${invalid.pod} refuses the edit of spec.config.hazelcast: ${truncateText(invalid.reason, reasonLimit)}`,
-      needed: "settings that every member can use",
-      remedies: [{ action: "correct or revert the edit", command: editCommand("jetcluster", cluster.metadata) }],
-    };
-  }
   const checking =
     verdicts?.flatMap(({ kind, pod }) => (kind === "Accepted" ? [] : [pod])) ?? pods.map(({ name }) => name);
   if (checking.length === 0) return undefined;

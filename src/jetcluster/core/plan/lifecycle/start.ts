@@ -12,6 +12,7 @@ import { isJoining } from "../../model/membership/group-members-by-view.ts";
 import { memberOfPod } from "../../model/membership/member-of-pod.ts";
 import { observationTime } from "../../model/observation.ts";
 import { anyCannotStart, noPodRuns } from "../../model/pods/find-stuck-and-non-member-pods.ts";
+import { standingRefusal } from "../../model/settings/edit-in-place.ts";
 import { isOtherMinorVersion } from "../../model/spec/compare-minor-versions.ts";
 import { targetReplicas } from "../../model/spec/desired-and-current-replicas.ts";
 import { isStopRequested, podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
@@ -55,9 +56,10 @@ function start(context: LedgerContext): Step {
   const blocker = firstBlocker(context, [allPodsGone, versionTested, ...stateGates]);
   if (blocker) return waitOrBlocked(blocker);
   // No member runs, so even a template that changed only through an operator upgrade can be written without restarting
-  // a member.
+  // a member. If it has refused settings, the members start with the template that they had.
   const { statefulSet, templateHash } = context;
-  if (podSpecChanged(context) || (statefulSet?.templateHash ?? templateHash) !== templateHash) {
+  const isPending = (statefulSet?.templateHash ?? templateHash) !== templateHash && !standingRefusal(context);
+  if (podSpecChanged(context) || isPending) {
     const next = recordTemplateVersion(ledger, context.engine.version);
     return planEffect(
       context,

@@ -42,11 +42,11 @@ export type Effect =
       readonly ledger: Ledger;
       readonly requiredState?: ClusterState;
     }
-  /** With `settings`, the same patch replaces their record and the spec's hash, and leaves the template as it is. */
+  /** With `settings`, the same patch replaces their record, and leaves the template as it is. A `specHash` commits the spec's settings. */
   | {
       readonly kind: "WriteLedger";
       readonly ledger: Ledger;
-      readonly settings?: { readonly record: SettingsRecord; readonly specHash: string };
+      readonly settings?: { readonly record: SettingsRecord; readonly specHash?: string };
     }
   /** Writes the configuration files, then the pod template, the hashes and the ledger in one patch. */
   | { readonly kind: "WriteTemplate"; readonly ledger: Ledger }
