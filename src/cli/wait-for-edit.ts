@@ -2,7 +2,7 @@ import { findCondition } from "../api/common/condition-and-blocker-entries.ts";
 import type { JetCluster } from "../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../api/jetjob/jet-job.ts";
 import { TransportError } from "../kube/errors.ts";
-import { findObstacles } from "../views/blockers-and-risks.ts";
+import { findObstacles, hasJobsOnHold } from "../views/blockers-and-risks.ts";
 import { findJetJobObstacles } from "../views/jet-job-summaries.ts";
 import type { Session } from "./api-server-session.ts";
 import { parseDurationFlag } from "./arguments.ts";
@@ -43,7 +43,8 @@ export function prepareWait(
     const title = objectTitle(edit.object);
     const warned = new Set(edit.notes);
     const warn = (cluster: JetCluster) => {
-      for (const warning of warningsAbout(cluster).filter((each) => !warned.has(each))) {
+      const warnings = [...warningsAbout(cluster), ...(goal === "stopped" ? [] : jobsOnHoldNotice(session, cluster))];
+      for (const warning of warnings.filter((each) => !warned.has(each))) {
         warned.add(warning);
         show(warning);
       }
@@ -59,6 +60,16 @@ export function prepareWait(
     if (!call.json) await call.terminal.print(`${title}: ${goal}\n`);
     return 0;
   };
+}
+
+/** It appears with Ready, so that the progress of the start does not bury it. */
+function jobsOnHoldNotice(session: Session, cluster: JetCluster): string[] {
+  const isUp = findCondition(cluster, "Ready")?.status === "True" || runsWithoutSomePods(cluster);
+  return isUp && hasJobsOnHold(cluster) ? [describeJobsOnHold(session, cluster)] : [];
+}
+
+export function describeJobsOnHold(session: Session, { metadata: { namespace, name } }: JetCluster): string {
+  return `The jobs stay suspended. To resume them: ${session.plugin(`accept ${name} resume-jobs -n ${namespace}`)}`;
 }
 
 /** @returns what the object waits for, or undefined if it has reached the goal */

@@ -11,7 +11,8 @@ export const actionDescriptions: Record<AcceptedAction, string> = {
   "restore-archive": "restore the last good copy, and discard any state that the members have now",
   "lower-job-quorum": "let protected jobs from the archive run with fewer members than they require",
   "exceed-memory": "continue with the requested change, although members may run out of heap and lose data",
-  "resume-jobs": "let the restored jobs and all JetJobs run, so that they write to their sinks",
+  "resume-jobs":
+    "let the restored jobs and all JetJobs run, so that they write to their sinks and fence an original that still runs",
 };
 
 export interface OfferedAcceptance<Action = AcceptedAction> {

@@ -103,6 +103,11 @@ export function findIncompleteMap(cluster: JetCluster): string | undefined {
   return findNotice(cluster, "MapIncomplete")?.detail;
 }
 
+/** Whether a restore keeps all jobs suspended until the user accepts `resume-jobs`. */
+export function hasJobsOnHold({ status }: JetCluster): boolean {
+  return status?.acceptances?.some(({ action }) => action === "resume-jobs") === true;
+}
+
 /** Whether `StateLost` reports a partial loss, be it certain or not. The notice of a split has the same reason. */
 export function reportsPartialLoss(cluster: JetCluster): boolean {
   return findCondition(cluster, "StateLost")?.reason === "StatePartlyLost" && !hasNotice(cluster, "SplitOnly");

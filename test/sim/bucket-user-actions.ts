@@ -105,7 +105,8 @@ export const recoverFromBucket = (when: UserAction["when"], named?: StoredGenera
     if (named) goBackTo(world, named);
     loseNamespace(world);
     const name = named && { name: `backup-${named.number}-${named.nonce}` };
-    world.createCluster({ ...options.spec, restoreFrom: { s3: { bucket: "backups" }, ...name } });
+    const withoutBucket = !options.spec.backup?.to && { suspendJobs: false };
+    world.createCluster({ ...options.spec, restoreFrom: { s3: { bucket: "backups" }, ...name, ...withoutBucket } });
     world.archiveTruth.beginsWith(copy);
     world.backupTruth.continuesFrom(copiedAt(copy));
     world.startOperator();

@@ -63,6 +63,12 @@ export const moveMutants: readonly Mutant[] = [
     workloads: ["bucket: jobs stay suspended"],
   },
   {
+    name: "a restore from another cluster's prefix resumes its jobs unasked",
+    caughtBy: "resumeOnQuorum",
+    plan: mutateLedger(({ jobsOnHold: _, ...ledger }) => ledger),
+    workloads: ["bucket: a new cluster"],
+  },
+  {
     name: "a migration resumes the jobs of a rehearsal",
     caughtBy: "resumeOnQuorum",
     plan: mutateLedger(({ jobsOnHold: _, ...ledger }) => ledger),

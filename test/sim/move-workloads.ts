@@ -57,7 +57,7 @@ export const moveWorkloads: readonly Workload[] = [
   {
     name: "bucket: a new cluster of another size",
     spec: restored,
-    acts: [hasBackup(["mine"]), archiveActions.writers()],
+    acts: [hasBackup(["mine"]), archiveActions.writers(), letJobsRun],
   },
   {
     name: "bucket: jobs stay suspended through a rolling update, until the user resumes them",
@@ -69,7 +69,7 @@ export const moveWorkloads: readonly Workload[] = [
   },
   {
     name: "bucket: access is denied at first, and the cluster has a newer engine",
-    spec: { ...restored, replicas: 3, version: "5.7.0" },
+    spec: { ...archived, version: "5.7.0", restoreFrom: { ...restored.restoreFrom, suspendJobs: false } },
     acts: [
       hasBackup([]),
       setBucketAccessDenied(true),
@@ -85,7 +85,12 @@ export const moveWorkloads: readonly Workload[] = [
   {
     name: "bucket: wrong credentials do not count as an empty bucket",
     spec: restoredOrEmpty,
-    acts: [hasBackup([]), setBucketAccessDenied(true), { ...setBucketAccessDenied(false), pause: [20_000, 50_000] }],
+    acts: [
+      hasBackup([]),
+      setBucketAccessDenied(true),
+      { ...setBucketAccessDenied(false), pause: [20_000, 50_000] },
+      letJobsRun,
+    ],
   },
   { name: "upgrade: from 5.5", spec: { ...archived, version: "5.5.0" }, acts: [...jobs, upgrade] },
   { name: "upgrade: from 4.5", spec: { ...archived, version: "4.5.4" }, acts: [...jobs, upgrade] },

@@ -30,7 +30,7 @@ import type { Workload } from "./workloads.ts";
 import type { World } from "./world.ts";
 
 const spec: JetClusterSpecInput = { replicas: 3, losslessRestart: { mode: "Archive" }, tls: { mode: "Disabled" } };
-const restored = { ...spec, restoreFrom: { s3: { bucket: "backups", prefix: "shop/old" } } };
+const restored = { ...spec, restoreFrom: { s3: { bucket: "backups", prefix: "shop/old" }, suspendJobs: false } };
 
 const ready = ({ cluster }: World) => cluster && findCondition(cluster, "Ready");
 const isHeld = (world: World) => ready(world)?.reason === "PolicyNotEnforced" && world.pods.length === 0;

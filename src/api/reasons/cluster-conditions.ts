@@ -6,7 +6,8 @@ export const conditionTypes = {
   Ready: {
     meaning:
       "All members are connected, all partition backups are in place, and no change is in progress or blocked. Its " +
-      "reason is `StatePartlyLost` while a loss is unacknowledged, and `PolicyNotEnforced` or `ClientsNeedCertificates` on an open network.",
+      "reason is `StatePartlyLost` while a loss is unacknowledged, `JobsWaiting` while restored jobs await `resume-jobs`, " +
+      "and `PolicyNotEnforced` or `ClientsNeedCertificates` on an open network.",
   },
   Reconciling: { meaning: "The operator is working toward the spec." },
   Stalled: {

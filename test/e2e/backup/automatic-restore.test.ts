@@ -95,7 +95,9 @@ test("copies the running cluster for a new one with restoreFrom.cluster", async 
   const { status } = await copy.waitFor("the copy", (now) => now.status?.migration !== undefined);
   expect(status).toMatchObject({ migration: { version: newestEngine, runningJobs: 1 } });
   await runPlugin(namespace, "start", copy.name);
-  expect((await copy.ready(1)).status?.jobs).toMatchObject([{ name: "counter", status: "SUSPENDED" }]);
+  const started = await copy.ready(1);
+  expect(started.status?.jobs).toMatchObject([{ name: "counter", status: "SUSPENDED" }]);
+  expect(condition(started, "Ready")?.reason).toBe("JobsWaiting");
   client = await nextReader(client, connectionTarget(copy, newestEngine));
   expect(await client.get("stock", "apples")).toBe("before the backup");
 });

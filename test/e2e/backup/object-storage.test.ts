@@ -15,6 +15,7 @@ import { importEngineImage, newestEngine } from "../support/members/engines.ts";
 import { condition, disposableSpec, type TestedCluster } from "../support/members/jet-clusters.ts";
 import { printState } from "../support/operator/operator-for.ts";
 import { installOperator, type Release } from "../support/operator/operator-release.ts";
+import { runPlugin } from "../support/operator/plugin-from-source.ts";
 
 /**
  * Backups are uploaded to a real S3 server, and a new cluster with a different name, namespace and size is restored
@@ -228,8 +229,11 @@ test("restores the backup into a new cluster with a different name, namespace an
   await removeWithVolumes(before);
   const s3 = { ...bucket.s3(), prefix: `${before.namespace}/${before.name}` };
   await after.apply(spec({ replicas: 1, restoreFrom: { s3 } }));
-  const { status } = await after.ready(1);
-  expect(status?.jobs).toMatchObject([{ name: "counter", status: "RUNNING" }]);
+  const held = await after.ready(1);
+  expect(condition(held, "Ready")?.reason).toBe("JobsWaiting");
+  expect(held.status?.jobs).toMatchObject([{ name: "counter", status: "SUSPENDED" }]);
+  await runPlugin(after.namespace, "accept", after.name, "resume-jobs");
+  await after.waitFor("the job to run", ({ status }) => status?.jobs?.[0]?.status === "RUNNING");
   reader = await nextReader(reader, readerOptions(after));
   await expectRestored(reader);
 }, 900_000);
@@ -245,7 +249,7 @@ test("restores the backup in another Kubernetes cluster that has only the bucket
   const cluster = await other.cleanCluster("jet-e2e-elsewhere", "moved");
   await createSecrets(cluster);
   const s3 = { ...replica.s3(), prefix: `${before.namespace}/${before.name}` };
-  await cluster.apply({ ...archiveModeSpec(client), replicas: 1, restoreFrom: { s3 } });
+  await cluster.apply({ ...archiveModeSpec(client), replicas: 1, restoreFrom: { s3, suspendJobs: false } });
   const { status } = await cluster.ready(1);
   expect(status).toMatchObject({ version: newestEngine, jobs: [{ name: "counter", status: "RUNNING" }] });
   await expectRestored(await other.nextReader(undefined, readerOptions(cluster)));
@@ -281,7 +285,7 @@ test("resumes a job from standalone Jet 4.5 in a new 5.x cluster when it is resu
   await removeWithVolumes(before);
 
   const s3 = { ...bucket.s3(), prefix: `${namespace}/${name}` };
-  await after.apply(spec({ replicas: 1, restoreFrom: { s3 } }));
+  await after.apply(spec({ replicas: 1, restoreFrom: { s3, suspendJobs: false } }));
   const { status } = await after.waitFor("the blocker that needs the user's acceptance", (now) =>
     (now.status?.blockedBy ?? []).some(({ check }) => check === "ArchiveOfOtherVersion"),
   );

@@ -86,7 +86,8 @@ describe.each(previousReleases)("from %s", (previousRelease) => {
   });
 
   test("a new cluster starts from the backup that the previous release uploaded", async () => {
-    await recovered.apply(spec({ restoreFrom: { s3: { ...bucket.s3(), prefix: `${namespace}/stopped` } } }));
+    const s3 = { ...bucket.s3(), prefix: `${namespace}/stopped` };
+    await recovered.apply(spec({ restoreFrom: { s3, suspendJobs: false } }));
     const reader = await connectTo(recovered);
     expect(await reader.differing("orders", content)).toBe(0);
     await waitForNewProgress(reader, progress);

@@ -181,7 +181,8 @@ test("rolls back after a restore from a bucket", async () => {
   await succeeds(start("backup", "create", cluster.name));
   await removeWithVolumes(cluster);
   await job.remove();
-  await applyCluster({ restoreFrom: { s3: { ...bucket.s3(), prefix: `${cluster.namespace}/${cluster.name}` } } });
+  const s3 = { ...bucket.s3(), prefix: `${cluster.namespace}/${cluster.name}` };
+  await applyCluster({ restoreFrom: { s3, suspendJobs: false } });
   await clusterHost.kubectl(["apply", "-f", "-"], {
     input: await succeeds(submit({ version: "v2" }, "--dry-run", "-o", "yaml")),
   });

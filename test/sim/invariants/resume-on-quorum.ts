@@ -1,4 +1,5 @@
 import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { storageOf } from "../../../src/api/jetcluster/spec/object-storage.ts";
 import { majorityOf } from "../../../src/hazelcast/majority-arithmetic.ts";
 import type { Job } from "../model/jobs.ts";
 import { specReplicas } from "../model/stateful-set-controller.ts";
@@ -19,6 +20,16 @@ function checkResumeAfterLoss(world: World, job: Job): string | undefined {
   return `${job.id} resumed ${stableMillis / 1_000} s after the members last changed`;
 }
 
+/** Whether the cluster was made from another one's copy, and nothing in its manifest says that it replaces that one. */
+function mayHaveRunningOriginal({ cluster, bucket }: World): boolean {
+  const { restoreFrom, backup } = cluster?.spec ?? {};
+  if (!restoreFrom) return false;
+  if (restoreFrom.cluster) return true;
+  const [source, target] = [storageOf(restoreFrom), storageOf(backup?.to)];
+  const isRecovery = target && (target.prefix === source?.prefix || restoreFrom.ifNoBackup === "StartEmpty");
+  return restoreFrom.suspendJobs ?? (!isRecovery && bucket.copies.length > 0);
+}
+
 /** Returns when the list of jobs to resume was made. For a restore, that is when the stop began. */
 function jobListTime({ ledger, truth, archiveTruth }: World): number {
   const restored = ledger?.operation?.kind === "Start" ? archiveTruth.stopped?.operationSince : undefined;
@@ -35,11 +46,9 @@ export const resumeOnQuorum: Invariant = {
     "a job is resumed only in a single complete view with more than half of the earlier members, and never against its user's intent",
   resumed(world, job, subcluster) {
     const operation = world.ledger?.operation;
-    const { spec, metadata } = world.cluster ?? {};
-    const isReleased = metadata?.annotations?.[annotation.accept]?.includes("resume-jobs");
-    const isOnHold = spec?.restoreFrom?.suspendJobs || spec?.restoreFrom?.cluster;
+    const isReleased = world.cluster?.metadata.annotations?.[annotation.accept]?.includes("resume-jobs");
     // An aborted stop resumes only the jobs that it has found running, such as those that the user has submitted again.
-    if (isOnHold && !isReleased && operation?.kind !== "Stop")
+    if (mayHaveRunningOriginal(world) && !isReleased && operation?.kind !== "Stop")
       return `${job.id} resumed although it was to stay suspended`;
     const violation =
       operation || (isReleased && world.ledger?.jobsOnHold) ? undefined : checkResumeAfterLoss(world, job);

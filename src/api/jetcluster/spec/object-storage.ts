@@ -200,7 +200,10 @@ export const restoreFrom = z
       .exactOptional(),
     suspendJobs: z
       .boolean()
-      .describe("Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`.")
+      .describe(
+        "Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`. " +
+          "Defaults to true for a copy with jobs, unless `backup.to` is the same place or is combined with StartEmpty.",
+      )
       .exactOptional(),
     ifNoBackup: z
       .enum(["Wait", "StartEmpty"])

@@ -68,9 +68,10 @@ export const jobReasons = {
   },
   ResumeManual: {
     resolution: "NeedsUser",
-    meaning: "A job was suspended by a failure, and `spec.jobs.resume` is `Manual`.",
+    meaning:
+      "A job was suspended by a failure, and `spec.jobs.resume` is `Manual`. Or a restore keeps all jobs suspended.",
     advice:
-      "Resume it with [`hz-cli`](members-and-clients.md#jobs-that-clients-submit), or set the field to `Automatic`.",
+      "Resume it with [`hz-cli`](members-and-clients.md#jobs-that-clients-submit), or set the field to `Automatic`. After a restore, accept `resume-jobs`.",
   },
   SnapshotIncomplete: {
     resolution: "NeedsUser",

@@ -13,7 +13,7 @@ import { fullBackupId } from "../../../jetcluster/core/model/archive/restore-req
 import { containerOutcome } from "../../../jetcluster/core/model/pods/helper-pod-outcome.ts";
 import { formatCount, formatSize } from "../../../lib/format-numbers.ts";
 import { printableText } from "../../../terminal/escape-control-characters.ts";
-import { findIncompleteMap, reportsPartialLoss } from "../../../views/blockers-and-risks.ts";
+import { findIncompleteMap, hasJobsOnHold, reportsPartialLoss } from "../../../views/blockers-and-risks.ts";
 import type { Session } from "../../api-server-session.ts";
 import {
   type BackupCronJob,
@@ -142,9 +142,6 @@ function makesCompleteBackups({ object, task }: BackupCronJob, cluster: JetClust
   const isUploadCurrent = uploads === (cluster.spec.backup?.to !== undefined) || mayBeWithheld;
   return task.clusterId !== undefined && isUploadCurrent;
 }
-
-const hasJobsOnHold = ({ status }: JetCluster) =>
-  status?.acceptances?.some(({ action }) => action === "resume-jobs") === true;
 
 /** Builds a Job as `kubectl create job --from` does, but not as a default backup. The operator recognizes a backup by its owner. */
 function jobFromCronJob(cronJob: BackupCronJob): V1Job {

@@ -39,6 +39,7 @@ import { Refused } from "../../errors.ts";
 import { namespacedName, readCluster } from "../../fetch-clusters.ts";
 import { annotationPatch, editCluster, pausedNotice } from "../../patch-cluster.ts";
 import { formatJson } from "../../terminal-output-formatting.ts";
+import { describeJobsOnHold } from "../../wait-for-edit.ts";
 import { restoreParts } from "./restore-part.ts";
 
 export const backupRestore = defineCommand({
@@ -81,10 +82,7 @@ If the command fails or is interrupted, run it again to continue.`,
     const context = { session, initial: cluster, options, show: createProgressPrinter(terminal) };
     const request = await (optionValues["new-volume"] ? restoreOnNewVolume : restore)(context, id, place);
     const { namespace, name } = cluster.metadata;
-    if ((await fetchLedger(context))?.jobsOnHold)
-      context.show(
-        `The jobs stay suspended. To resume them: ${session.plugin(`accept ${name} resume-jobs -n ${namespace}`)}`,
-      );
+    if ((await fetchLedger(context))?.jobsOnHold) context.show(describeJobsOnHold(session, cluster));
     await terminal.print(
       json
         ? formatJson({ namespace, name, id: fullBackupId(request), source: request.source })

@@ -44,7 +44,10 @@ const memberVerdicts =
   "and restart if a structure in use would change in more than a map's expiry, eviction or indexes";
 
 function describeUnreadSource({ restoreFrom, backup }: Observation["cluster"]["spec"]): string[] {
-  if (restoreFrom) return ["whether the source in spec.restoreFrom can be read, and which maps and jobs it has"];
+  if (restoreFrom)
+    return [
+      "whether the source in spec.restoreFrom can be read, which maps and jobs it has, and whether they wait for resume-jobs",
+    ];
   return backup?.to ? ["whether spec.backup.to has copies of an earlier cluster, about which you are asked first"] : [];
 }
 

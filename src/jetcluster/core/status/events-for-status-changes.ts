@@ -66,7 +66,7 @@ function readyEvent(before: JetClusterStatus | undefined, after: JetClusterStatu
   // The CreateStatefulSet event already reports that a new cluster is forming.
   if (!then && now.reason === "Forming") return undefined;
   const causedByOperator = after.operation !== undefined || routineWaitReasons.includes(now.reason);
-  if (now.reason === "PolicyNotEnforced" || now.reason === "ClientsNeedCertificates")
+  if (["PolicyNotEnforced", "ClientsNeedCertificates", "JobsWaiting"].includes(now.reason))
     return { type: "Warning", reason: now.reason, message: now.message };
   // Any other reason of a ready cluster is a loss of state, for which the StateLost condition has already caused a warning.
   if (now.status === "True" && now.reason !== "Ready") return undefined;

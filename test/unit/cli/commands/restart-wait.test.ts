@@ -85,6 +85,17 @@ test.each([
   });
 });
 
+test("the wait for a start names the command that resumes the jobs of a restore", async () => {
+  setCluster({
+    conditions: [condition("Ready", "True", "JobsWaiting")],
+    acceptances: [{ action: "resume-jobs", value: "uid/3/resume-jobs", explainedBy: "JobsHealthy" }],
+  });
+  expect(await api.plugin("start", "orders", "--wait")).toMatchObject({
+    code: 0,
+    errors: expect.stringContaining("kubectl jet accept orders resume-jobs"),
+  });
+});
+
 test("a stop says how old its list of losses can be, and prints the refreshed one once", async () => {
   api.whileWaiting = () => setCluster({ observedGeneration: 4, notKept: [{ kind: "cache", name: "sessions" }] });
   const { errors } = await api.plugin("stop", "orders", "--wait", "--timeout=5s");

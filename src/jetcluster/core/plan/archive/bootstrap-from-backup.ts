@@ -72,13 +72,25 @@ function createFromBackup(context: ClusterContext, result: ArchiveResult, start:
     }),
     ...otherCopyInBucket(context, result),
     pendingRestore: { nonce: archive.nonce },
-    ...(spec.restoreFrom?.suspendJobs && { jobsOnHold: [], trialOf: result.location }),
+    ...(holdsJobs(context, result) && { jobsOnHold: [], trialOf: result.location }),
     ...(result.skipped !== undefined && { skippedCopies: result.skipped }),
   };
   const message = `${archiveName(archive)} is on the volume: the cluster is being created and will start from it`;
   const effect = { kind: "CreateStatefulSet", replicas: 0, ledger } as const;
   if (result.skipped === undefined) return planEffect(context, effect, message);
   return planEffect(context, effect, `${message}; skipped: ${result.skipped}`, "BackupFailed");
+}
+
+/**
+ * Resumed jobs repeat the output of an original that still runs, and abort its Kafka transactions. Only a manifest that
+ * is written to recover its own backups needs no decision, because such a recovery may run unattended.
+ */
+function holdsJobs({ cluster }: ClusterContext, { jobs, location = "" }: ArchiveResult): boolean {
+  const { restoreFrom, backup } = cluster.spec;
+  if (!restoreFrom) return false;
+  const isStandingRecovery =
+    isInCurrentBucket(cluster, location) || (backup?.to !== undefined && restoreFrom.ifNoBackup === "StartEmpty");
+  return restoreFrom.suspendJobs ?? (jobs > 0 && !isStandingRecovery);
 }
 
 /** A cluster that starts from a named copy may be a drill, so only its first backup changes what a recovery returns. */

@@ -363,7 +363,7 @@ function beginResumingJobs(context: LedgerContext, operation: StartOperation, ar
     context,
     { kind: "WriteLedger", ledger: next },
     next.jobsOnHold
-      ? "all jobs stay suspended, as requested"
+      ? "all jobs stay suspended until you accept resume-jobs"
       : `resuming ${formatCount(ran, "job")} that ran before the stop; others stay suspended`,
   );
 }

@@ -41,6 +41,7 @@ export function jobsNotOnHold(context: ClusterContext): Blocker | undefined {
     observed: "the cluster was restored with its jobs suspended",
     needed: "your decision when they may write to their sinks",
     remedies: [accepting(context, "resume-jobs", "to resume them")],
+    note: "if the copy's original still runs, they repeat its output and abort its Kafka transactions, so stop it first",
   };
 }
 

@@ -11,6 +11,7 @@ import { currentClusterSize, targetReplicas } from "../../model/spec/desired-and
 import { mayRefuseClients } from "../../model/tls/client-gate.ts";
 import { whyClientsAreRefused } from "../../model/tls/plain-clients-by-default.ts";
 import { healthy } from "../../plan/checks/cluster-health.ts";
+import { jobsNotOnHold } from "../../plan/checks/job-may-resume.ts";
 import { noSuspicion } from "../../plan/checks/splits/merges-and-suspicions.ts";
 import { listedClientsAdmitted } from "../../plan/checks/tls-ready.ts";
 import type { Step } from "../../plan/step/step.ts";
@@ -90,10 +91,10 @@ function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult
     const message = `All members are connected, but ${loss.observed}. See the condition StateLost.`;
     return { type, status: "True", reason: loss.check, message };
   }
-  const open = openNetwork(assessment);
-  if (open) {
-    const message = `All members are connected, but ${open.observed}. ${capitalizeSentence(describeRemedies(open))}.`;
-    return { type, status: "True", reason: open.check, message };
+  const notice = openNetwork(assessment) ?? jobsOnHold(assessment);
+  if (notice) {
+    const message = `All members are connected, but ${notice.observed}. ${capitalizeSentence(describeRemedies(notice))}.`;
+    return { type, status: "True", reason: notice.check, message };
   }
   return {
     type,
@@ -102,6 +103,11 @@ function readyWhenHealthy(assessment: Assessment, size: number): ConditionResult
     message:
       size === 1 ? "The only member is ready." : `All ${size} members are connected, and all backups are in place.`,
   };
+}
+
+function jobsOnHold({ context }: Assessment) {
+  const hold = jobsNotOnHold(context);
+  return hold && ({ ...hold, check: "JobsWaiting" } as const);
 }
 
 function openNetwork(assessment: Assessment) {

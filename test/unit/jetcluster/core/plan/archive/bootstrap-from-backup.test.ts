@@ -68,6 +68,25 @@ test("creates the cluster as stopped with the downloaded backup, and with the ve
   expect(ledger?.archive).toMatchObject({ generation: 7, at: result.since, live: { jobs: 2, quorum: 3 } });
 });
 
+const { s3 } = spec.restoreFrom;
+const ownPrefix = { to: { s3: { bucket: "backups" } } };
+
+test.each<[string, NonNullable<Case["spec"]>, number, string[] | undefined]>([
+  ["no backups", {}, 2, []],
+  ["its own prefix", { backup: ownPrefix }, 2, []],
+  ["a prefix that is only the beginning of the copy's", { backup: { to: { s3: { ...s3, prefix: "shop" } } } }, 2, []],
+  ["StartEmpty and no backups", { restoreFrom: { s3, ifNoBackup: "StartEmpty" } }, 2, []],
+  ["suspendJobs and a copy without jobs", { restoreFrom: { s3, suspendJobs: true } }, 0, []],
+  ["the prefix of the copy", { backup: { to: { s3 } } }, 2, undefined],
+  ["StartEmpty and backups", { restoreFrom: { s3, ifNoBackup: "StartEmpty" }, backup: ownPrefix }, 2, undefined],
+  ["suspendJobs: false", { restoreFrom: { s3, suspendJobs: false } }, 2, undefined],
+  ["a copy without jobs", {}, 0, undefined],
+])("decides whether a cluster with %s holds its jobs", (_, more, jobs, jobsOnHold) => {
+  const step = planWith(fetching({ phase: "Succeeded", result: { ...result, jobs } }), { spec: { ...spec, ...more } });
+  const ledger = step.kind === "effect" && step.effect.kind === "CreateStatefulSet" ? step.effect.ledger : undefined;
+  expect([ledger?.archive?.generation, ledger?.jobsOnHold]).toEqual([7, jobsOnHold]);
+});
+
 test("reports an error from the bucket and retries after a minute", () => {
   const failed = { phase: "Failed", problem: "Access Denied" } as const;
   expect(planWith(fetching({ ...failed, endedAt: now - 5_000 }))).toMatchObject({
