@@ -33,7 +33,9 @@ final class Refusal extends Exception {
 
     /** A restart also applies what the agent has unexpectedly failed to apply. The operator repeats a failed check first. */
     static Refusal of(Throwable failure) {
-        return failure instanceof Refusal ? (Refusal) failure : new Refusal("NeedsRestart", "the agent failed with " + failure, failure);
+        return failure instanceof Refusal
+                ? (Refusal) failure
+                : new Refusal("NeedsRestart", "the agent failed with " + failure, failure);
     }
 
     String toJson() {

@@ -51,7 +51,9 @@ final class SectionChange {
     }
 
     private List<String> editedNames() {
-        return after.keySet().stream().filter(name -> !after.get(name).equals(before.get(name))).collect(toList());
+        return after.keySet().stream()
+                .filter(name -> !after.get(name).equals(before.get(name)))
+                .collect(toList());
     }
 
     void requireSameForStructuresInUse() throws Refusal, ReflectiveOperationException {
