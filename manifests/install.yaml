@@ -1278,7 +1278,7 @@ spec:
                           messageExpression: "'must be a backup number such as 7, an ID such as backup-7, latest, or a directory name such as generation-7-0123456789abcdef; it is \"' + self + '\"'"
                     suspendJobs:
                       type: boolean
-                      description: Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`.
+                      description: Keeps all jobs suspended, and deploys no JetJob, until you accept `resume-jobs`. Defaults to true for a copy with jobs, unless `backup.to` is the same place or is combined with StartEmpty.
                     ifNoBackup:
                       type: string
                       description: What to do if the bucket has nothing under the prefix. Wait, the default, keeps checking. StartEmpty starts an empty cluster. A missing, unreachable or forbidden bucket never counts as empty.

@@ -66,7 +66,13 @@ async function refusedEdit(more: JetClusterSpecInput = {}) {
     const maps = world.engine.joined.map((member) => world.settingsAgents.settingsOf(member)?.map);
     expect(maps).toEqual(Array(more.replicas ?? 3).fill(original.config.hazelcast.map));
   }
-  return { world, change: (edited: JetClusterSpecInput) => change(edited, 150_000), uids, original, expectOriginalSettings };
+  return {
+    world,
+    change: (edited: JetClusterSpecInput) => change(edited, 150_000),
+    uids,
+    original,
+    expectOriginalSettings,
+  };
 }
 
 async function stop(world: World): Promise<void> {
