@@ -84,7 +84,7 @@ export type Backlog = "FallingBehind" | "CatchingUp" | "BackPressured";
 export interface JobRow extends Row {
   readonly kind: "job";
   readonly cluster: string;
-  /** False for a job that was submitted without a JetJob. */
+  /** False for a job that has no JetJob. */
   readonly managed: boolean;
   readonly revision?: number | undefined;
   readonly restarts?: number | undefined;

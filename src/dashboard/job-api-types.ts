@@ -27,11 +27,19 @@ interface SnapshotView {
   readonly durationMillis: number;
 }
 
+export type JobOwner =
+  | { readonly kind: "JetJob"; readonly name: string; readonly path: string }
+  /** It has left the job suspended for the next JetJob of its name. */
+  | { readonly kind: "DeletedJetJob"; readonly name: string }
+  | { readonly kind: "None" | "Unknown" };
+
 export interface JobView {
   readonly row: JobRow;
+  /** Set on the page of a job's ID. */
+  readonly owner?: JobOwner | undefined;
   readonly clusterPath: string;
   readonly jobId?: string | undefined;
-  /** The engine's status, such as RUNNING. */
+  /** The engine's status, such as RUNNING, or SAVED. Absent if a stopped cluster has no engine to ask. */
   readonly engineStatus?: string | undefined;
   /** From the load signals, if the cluster has them. */
   readonly backlog?: Backlog | undefined;

@@ -26,7 +26,7 @@ export interface PodReadiness {
 }
 
 /** A working operator can take this long to report a pod, because it first waits for the member's response. */
-const reportingMillis = 30_000;
+export const reportingMillis = 30_000;
 
 /** Adds what the member pods show to what is known about the operator. */
 export function compareWithPods(

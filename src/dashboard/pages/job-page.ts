@@ -26,20 +26,26 @@ import {
 type Section<Data> = (job: LocatedJob, presenter: Presenter) => Part<Data>;
 
 export function openJobPage(context: PageContext, address: JobAddress): () => JobMessage[] {
-  const readLedger = watchLedger(context, address);
+  const configMaps = watchChildren<ConfigMap>(context, address, "configMaps");
   const live = openLive(context, address);
   const logs = openLogs(context, address);
   const events = openEvents(context, address);
   const isChanged = createChangeFilter();
   const parts = (): JobMessage[] => {
     const job = locateJob(context, address);
-    const ledger = readLedger();
     if ("state" in job) return everySection(job);
-    if (ledger && "state" in ledger) return everySection(ledger);
-    const presenter = createPresenter(job, context.api.commands, ledger ? [ledger] : []);
+    // The page works without the ledgers, but waits for them if they may be read, because they have values to mask.
+    const pending = awaitFirstList(configMaps);
+    if (pending) return everySection(pending);
+    const ledgers = readLedgers(configMaps);
+    const presenter = createPresenter(job, context.api.commands, [...ledgers.values()]);
+    const known = {
+      jetJobs: unlessForbidden(context.catalog.current().jetJobs, job.jetJobs),
+      ledgers: unlessForbidden(configMaps, ledgers),
+    };
     const view = job.jetJob
-      ? jetJobView({ job: job.jetJob, cluster: job.cluster, ledger }, presenter)
-      : engineJobView(job.cluster, job.engineJob, presenter);
+      ? jetJobView({ job: job.jetJob, cluster: job.cluster, ledger: ledgers.get(address.name) }, presenter)
+      : engineJobView(job.engineJob, { cluster: job.cluster, ...known }, presenter);
     return [
       { type: "job", part: withData(job.source, view) },
       { type: "live", part: live(job, presenter) },
@@ -56,23 +62,26 @@ function everySection(part: Part<never>): JobMessage[] {
 
 type ConfigMap = KubeObject & { readonly data?: Readonly<Record<string, string>> };
 
-function watchChildren<T>(context: PageContext, { namespace, name }: JobAddress, kind: "configMaps" | "pods") {
-  const request = { resource: resources[kind], namespace, labelSelector: `${jobLabel.job}=${name}` };
+/** A job that is opened by its ID may have been left by any JetJob of the namespace. */
+function watchChildren<T>(context: PageContext, { page, namespace, name }: JobAddress, kind: "configMaps" | "pods") {
+  const labelSelector = page === "jetJob" ? `${jobLabel.job}=${name}` : jobLabel.job;
+  const dropJars = (child: KubeObject) => void Object.assign(child, { binaryData: undefined });
+  const request = { resource: resources[kind], namespace, labelSelector, drop: dropJars };
   return watchResource<T>(context.api, request, context.notify, context.signal);
 }
 
-/** The page works without the ledger, but waits for it if it may be read, because it has values to mask. */
-function watchLedger(context: PageContext, address: JobAddress): () => JobLedger | Part<never> | undefined {
-  if (address.page !== "jetJob") return () => undefined;
-  const configMaps = watchChildren<ConfigMap>(context, address, "configMaps");
-  return () => {
-    const pending = awaitFirstList(configMaps);
-    if (pending) return pending;
-    const found = configMaps.objects.get(address.namespace, jobChildNames(address.name).ledger);
-    const reading = readJobLedger(found?.data?.[ledgerKey]);
-    return reading.kind === "ledger" ? reading.ledger : undefined;
-  };
+/** Returns the ledgers by the name of their JetJob. */
+function readLedgers({ objects }: Watched<ConfigMap>): ReadonlyMap<string, JobLedger> {
+  const entries = objects.list().flatMap(({ metadata, data }) => {
+    const name = metadata.labels?.[jobLabel.job] ?? "";
+    if (metadata.name !== jobChildNames(name).ledger) return [];
+    const reading = readJobLedger(data?.[ledgerKey]);
+    return reading.kind === "ledger" ? [[name, reading.ledger] as const] : [];
+  });
+  return new Map(entries);
 }
+
+const unlessForbidden = <T>({ state }: Watched<unknown>, value: T) => (state.state === "forbidden" ? undefined : value);
 
 function openLive(context: PageContext, address: JobAddress): Section<LiveView> {
   let statefulSets: Watched<KubeObject> | undefined;

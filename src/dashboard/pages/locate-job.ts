@@ -4,8 +4,8 @@ import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../api/jetcluster/labels-annotations-and-names.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { desiredClusterName } from "../../jetcluster/core/desired/desired-state-inputs.ts";
+import type { OperationStep } from "../../jetcluster/core/ledger/current-operation.ts";
 import type { KubeObject } from "../../kube/resource-types.ts";
-import { markOutdated } from "../../views/outdated-status.ts";
 import type { Part } from "../api-types.ts";
 import { awaitCatalog, findClusterObjects } from "../sources/catalog.ts";
 import type { Failure } from "../sources/explain-failure.ts";
@@ -32,7 +32,7 @@ export function locateJob(sources: PageSources, address: JobAddress): LocatedJob
     if (!jetJob) return missingObject(sources, source, { ...address, kind: "JetJob" });
     return {
       ...findClusterObjects(scope, { namespace, name: jetJob.spec.cluster }),
-      jetJob: markOutdated(jetJob, scope.outageIn(namespace)),
+      jetJob: scope.verified(jetJob),
       source,
     };
   }
@@ -49,13 +49,23 @@ export function locateJob(sources: PageSources, address: JobAddress): LocatedJob
   };
 }
 
+/** In these steps, the members are expected not to answer, or not to have the job yet. */
+const stepsWithoutJobs: Readonly<Record<string, readonly string[]>> = {
+  Stop: ["Quiescing", "Saving", "Halting"] satisfies OperationStep[],
+  Start: ["Joining", "Loading", "Loaded", "Activating"] satisfies OperationStep[],
+};
+
 /** @param statefulSet records the name that the members run with, which lags behind an edit of `spec.clusterName` */
 export function loadTarget({ cluster, jetJob, engineJob }: LocatedJob, statefulSet?: KubeObject): LoadTarget | Failure {
   const jobId = engineJob?.id ?? jetJob?.status?.jobId;
   if (jobId === undefined) {
     return { state: "unavailable", message: "No job has been submitted.", remedy: "The graph appears once it runs." };
   }
-  const { members = [], views = [] } = cluster?.status ?? {};
+  const { members = [], views = [], operation } = cluster?.status ?? {};
+  if (operation && stepsWithoutJobs[operation.kind]?.includes(operation.step)) {
+    const message = `The job's cluster is ${operation.kind === "Stop" ? "stopping" : "starting"}.`;
+    return { state: "unavailable", message, remedy: "The graph appears once the cluster runs again." };
+  }
   // In a split, a protected job runs only on the largest side.
   const largestSide = views.toSorted((a, b) => b.heldBy.length - a.heldBy.length)[0]?.heldBy;
   // The name becomes part of a request with the user's credentials, so the status must not lead to any other pod.

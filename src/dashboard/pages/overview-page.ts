@@ -1,8 +1,5 @@
-import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
-import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { objectKey } from "../../kube/resource-types.ts";
 import { sameJson } from "../../lib/same-json.ts";
-import { markOutdated } from "../../views/outdated-status.ts";
 import type { OverviewMessage, OverviewRow } from "../api-types.ts";
 import { awaitCatalog } from "../sources/catalog.ts";
 import { clusterRow, jobRows } from "../views/overview-rows.ts";
@@ -21,13 +18,13 @@ export function createOverviewRows({ catalog, api }: PageSources): () => Rows {
     return { ...objects, rows: [...own, ...jobRows(objects, presenter)] };
   };
   return () => {
-    const { clusters, jetJobs, outageIn } = catalog.current();
-    const verified = <T extends JetCluster | JetJob>(each: T) => markOutdated(each, outageIn(each.metadata.namespace));
+    const { clusters, jetJobs, verified } = catalog.current();
     const byKey = new Map(
       clusters.objects.list().map((each) => [objectKey(each.metadata.namespace, each.metadata.name), verified(each)]),
     );
-    const jobsByKey = Map.groupBy(jetJobs.objects.list().map(verified), ({ metadata, spec }) =>
-      objectKey(metadata.namespace, spec.cluster),
+    const jobsByKey = Map.groupBy(
+      jetJobs.objects.list().map((each) => verified(each)),
+      ({ metadata, spec }) => objectKey(metadata.namespace, spec.cluster),
     );
     const entries = [...new Set([...byKey.keys(), ...jobsByKey.keys()])].map((key) => {
       const objects = { cluster: byKey.get(key), jetJobs: jobsByKey.get(key) ?? [] };

@@ -5,11 +5,13 @@ import { jetClusterResource } from "../../api/jetcluster/group-version-resource.
 import type { JetCluster } from "../../api/jetcluster/jet-cluster.ts";
 import type { JetJob } from "../../api/jetjob/jet-job.ts";
 import { jetJobResource } from "../../api/jetjob/labels-annotations-and-names.ts";
+import type { StoreChange } from "../../kube/cache/store.ts";
 import { findOperators, type InstalledOperator, operatorOf } from "../../kube/leader/find-operators.ts";
 import { type Contradiction, compareWithPods, markOutdated, type PodReadiness } from "../../views/outdated-status.ts";
 import type { Part, Problem } from "../api-types.ts";
 import type { ObjectName } from "../views/page-paths.ts";
 import type { ClusterObjects } from "../views/presenter.ts";
+import { createRecentEdits } from "./recent-edits.ts";
 import { type Api, awaitFirstList, type Watched, watchResource } from "./watch-resource.ts";
 
 export interface CatalogScope {
@@ -21,6 +23,8 @@ export interface CatalogScope {
   readonly jetJobs: Watched<JetJob>;
   /** Returns the evidence that no operator works for a namespace. */
   outageIn(namespace: string): Contradiction | undefined;
+  /** Returns the object as it is shown, which depends on whether an operator keeps its status up to date. */
+  verified<T extends JetCluster | JetJob>(object: T, contradiction?: Contradiction): T;
 }
 
 export interface Catalog {
@@ -29,7 +33,7 @@ export interface Catalog {
   subscribe(notify: () => void, signal: AbortSignal): void;
 }
 
-/** An operator that dies causes no event. */
+/** An operator that dies causes no event, and neither does an edit that stays unseen. */
 const operatorPollMillis = 15_000;
 
 export function watchCatalog(
@@ -41,13 +45,18 @@ export function watchCatalog(
   const first = new AbortController();
   signal.addEventListener("abort", () => first.abort(), { once: true });
   let operators: readonly InstalledOperator[] = [];
+  const edits = createRecentEdits(() => performance.now());
+  const outageIn = (namespace: string) => operatorOf(operators, namespace)?.outage;
   const watch = (namespace: string | undefined, until: AbortSignal): CatalogScope => ({
     namespace,
-    outageIn: (where) => operatorOf(operators, where)?.outage,
-    clusters: watchResource(api, { resource: jetClusterResource, namespace }, onChange, until),
-    jetJobs: watchResource(api, { resource: jetJobResource, namespace }, onChange, until),
+    outageIn,
+    verified: (object, contradiction = outageIn(object.metadata.namespace)) =>
+      markOutdated(edits.assumeSeen(object), contradiction),
+    clusters: watchResource<JetCluster>(api, { resource: jetClusterResource, namespace }, onChange, until),
+    jetJobs: watchResource<JetJob>(api, { resource: jetJobResource, namespace }, onChange, until),
   });
-  const onChange = () => {
+  const onChange = (change?: StoreChange<JetCluster | JetJob>) => {
+    if (change) edits.record(change);
     const { state } = scope.clusters;
     if (scope.namespace === undefined && state.state === "forbidden") {
       first.abort();
@@ -82,15 +91,15 @@ export function awaitCatalog({ clusters, jetJobs }: CatalogScope): Part<never> |
 }
 
 export function findClusterObjects(
-  { clusters, jetJobs, outageIn }: CatalogScope,
+  { clusters, jetJobs, outageIn, verified }: CatalogScope,
   { namespace, name }: ObjectName,
   pods: readonly PodReadiness[] = [],
 ): ClusterObjects {
   const own = jetJobs.objects.list(namespace).filter(({ spec }) => spec.cluster === name);
   const cluster = clusters.objects.get(namespace, name);
-  const outage = outageIn(namespace);
   return {
-    cluster: cluster && markOutdated(cluster, compareWithPods(cluster, { pods, now: Date.now(), outage })),
-    jetJobs: own.map((job) => markOutdated(job, outage)).sort((a, b) => a.metadata.name.localeCompare(b.metadata.name)),
+    cluster:
+      cluster && verified(cluster, compareWithPods(cluster, { pods, now: Date.now(), outage: outageIn(namespace) })),
+    jetJobs: own.map((job) => verified(job)).sort((a, b) => a.metadata.name.localeCompare(b.metadata.name)),
   };
 }

@@ -147,10 +147,11 @@ async function askMember(
   }
 }
 
-const jobEnded: Failure = {
+/** The members cannot tell a job that has ended from one that is still to be restored. */
+const noGraph: Failure = {
   state: "unavailable",
-  message: "The engine has no graph of this job, because the job has ended.",
-  remedy: "The graph appears when a job runs again.",
+  message: "The members have no graph of this job.",
+  remedy: "The graph appears when the job runs.",
 };
 
 async function takeReading(
@@ -161,7 +162,7 @@ async function takeReading(
 ): Promise<Part<LoadReading>> {
   if (monitor.job?.id !== jobId) {
     const graph = await readJobGraph(session, jobId);
-    if (!graph) return jobEnded;
+    if (!graph) return noGraph;
     monitor.job = { id: jobId, graph, samples: [] };
   }
   const { job } = monitor;

@@ -1,5 +1,5 @@
 import { createInformer, type InformerOptions } from "../../kube/cache/informer.ts";
-import type { Lister } from "../../kube/cache/store.ts";
+import type { Lister, StoreChange } from "../../kube/cache/store.ts";
 import type { KubeClient } from "../../kube/client/client.ts";
 import type { PodLogs } from "../../kube/client/pod-logs.ts";
 import { GoneError } from "../../kube/errors.ts";
@@ -34,7 +34,7 @@ const silenceMillis = 20_000;
 export function watchResource<T>(
   { client, commands }: Api,
   { namespace, ...request }: WatchRequest<T>,
-  notify: () => void,
+  notify: (change?: StoreChange<T>) => void,
   signal: AbortSignal,
 ): Watched<T> {
   const { plural, group } = request.resource;

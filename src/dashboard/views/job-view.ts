@@ -9,8 +9,9 @@ import { createCommandRewriter, withConnectionFlags } from "../../views/suggeste
 import type { Blocker, SuggestedCommand } from "../api-types.ts";
 import type { JobView } from "../job-api-types.ts";
 import { toBacklog } from "./backlog.ts";
+import { findOwner, type OwnerFacts } from "./job-owner.ts";
 import { rolloutView } from "./operation-steps.ts";
-import { type EngineJob, engineJobRow, jetJobRow } from "./overview-rows.ts";
+import { type EngineJob, engineJobRow, isStopped, jetJobRow, savedStatus } from "./overview-rows.ts";
 import { clusterPath } from "./page-paths.ts";
 import { blockerView, conditionView, type Presenter } from "./presenter.ts";
 
@@ -22,14 +23,14 @@ export interface JetJobFacts {
 
 export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Presenter): JobView {
   const { mask, commands } = presenter;
-  const { jobId, jobStatus, rollout, lastSnapshot, lastError, ...status } = job.status ?? {};
+  const { jobId, rollout, lastSnapshot, lastError, ...status } = job.status ?? {};
   const rewrite = createCommandRewriter(commands, job);
   const revision = ledger?.job?.revision ?? ledger?.rollout?.revision ?? ledger?.stable;
   return {
     row: jetJobRow(cluster, job, presenter),
     clusterPath: clusterPath({ namespace: job.metadata.namespace, name: job.spec.cluster }),
     jobId,
-    engineStatus: jobStatus,
+    engineStatus: engineStatusOf(job, cluster),
     backlog: cluster && toBacklog(findJobLoad(cluster, jobId ?? "")?.state),
     protection: cluster && protectionOf(cluster, jobId),
     rollout: rollout && rolloutView(job, rollout, presenter),
@@ -52,6 +53,13 @@ export function jetJobView({ job, cluster, ledger }: JetJobFacts, presenter: Pre
   };
 }
 
+/** The status says UNKNOWN whenever no member can be asked, which is no fault if the cluster was stopped. */
+function engineStatusOf({ status: { jobId, jobStatus } = {} }: JetJob, cluster: JetCluster | undefined) {
+  if (jobStatus !== "UNKNOWN" || !cluster) return jobStatus;
+  if (cluster.status?.savedJobs?.some(({ id }) => id === jobId)) return savedStatus;
+  return isStopped(cluster) ? undefined : jobStatus;
+}
+
 /** A command that would reveal a masked stage name is replaced with the one that prints it in the terminal. */
 function jetJobBlockers(job: JetJob, presenter: Presenter): Blocker[] {
   const { mask, commands } = presenter;
@@ -70,17 +78,20 @@ function jetJobBlockers(job: JetJob, presenter: Presenter): Blocker[] {
   });
 }
 
-/** Describes a job that has no JetJob, of which only the cluster's status knows anything. */
-export function engineJobView(cluster: JetCluster, job: EngineJob, presenter: Presenter): JobView {
+/** Describes a job as the status of its cluster lists it. */
+export function engineJobView(job: EngineJob, facts: OwnerFacts, presenter: Presenter): JobView {
+  const { cluster } = facts;
   const { namespace, name } = cluster.metadata;
+  const owner = findOwner(job, facts);
   const row = engineJobRow(cluster, job, presenter);
   const error = row.severity === "problem" ? job.reason : undefined;
   const suggest = (title: string, command: string) => ({
     title,
-    command: presenter.commands.plugin(`${command} ${name} -n ${namespace}`),
+    command: presenter.commands.plugin(`${command} -n ${namespace}`),
   });
   return {
     row,
+    owner,
     clusterPath: clusterPath(cluster.metadata),
     jobId: job.id,
     engineStatus: job.status,
@@ -88,7 +99,13 @@ export function engineJobView(cluster: JetCluster, job: EngineJob, presenter: Pr
     protection: protectionOf(cluster, job.id),
     lastError: error === undefined ? undefined : { message: presenter.mask(error), current: true },
     ...{ revisions: [], snapshotCopies: [], blockers: [], conditions: [], stages: [] },
-    commands: [suggest("List the cluster's jobs", "jobs"), suggest("Explain the cluster's blockers", "why")],
+    commands: [
+      suggest("List the cluster's jobs", `jobs ${name}`),
+      suggest("Explain the cluster's blockers", `why ${name}`),
+      ...(owner.kind === "DeletedJetJob"
+        ? [suggest("Discard the job and its state", `retained delete ${owner.name}`)]
+        : []),
+    ],
   };
 }
 

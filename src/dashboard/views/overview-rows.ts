@@ -54,7 +54,7 @@ function clusterWord(cluster: JetCluster, severity: Severity): string {
   return reason === "Ready" && severity === "problem" ? (findObstacles(cluster)[0]?.check ?? "Degraded") : reason;
 }
 
-const isStopped = (cluster: JetCluster) => findCondition(cluster, "Suspended")?.status === "True";
+export const isStopped = (cluster: JetCluster) => findCondition(cluster, "Suspended")?.status === "True";
 
 function clusterSeverity(cluster: JetCluster): Severity {
   const { operation, views = [], quorum, blockedBy = [] } = cluster.status ?? {};
@@ -84,13 +84,13 @@ export function jobRows({ cluster, jetJobs }: ClusterObjects, presenter: Present
   return [...managed, ...jobsWithoutJetJob(cluster, jetJobs).map((job) => engineJobRow(cluster, job, presenter))];
 }
 
-const savedStatus = "SAVED";
+export const savedStatus = "SAVED";
 
-/** Includes the jobs that only the archive of a stopped cluster has. */
+/** Includes the jobs that only the archive has. The operator cannot list them from the end of a stop until the restore. */
 export function engineJobs({ status: { jobs = [], savedJobs = [] } = {} }: JetCluster): EngineJob[] {
-  const saved = savedJobs.filter(({ id }) => !jobs.some((job) => job.id === id));
+  const saved = savedJobs.filter(({ id }) => !jobs.some((job) => job.id === id && job.status !== "UNKNOWN"));
   return [
-    ...jobs,
+    ...jobs.filter(({ id }) => !saved.some((job) => job.id === id)),
     ...saved.map((job) => ({ ...job, status: savedStatus, reason: "It comes back with the cluster's start." })),
   ];
 }
@@ -100,7 +100,7 @@ function jobsWithoutJetJob(cluster: JetCluster, jetJobs: readonly JetJob[]): Eng
 }
 
 /** During a rollout, the cluster's status can list the new job before the JetJob's status has its ID. */
-function belongsTo({ id, name }: EngineJob, jetJob: JetJob): boolean {
+export function belongsTo({ id, name }: EngineJob, jetJob: JetJob): boolean {
   const { status = {} } = jetJob;
   if (id === status.jobId || status.revisions?.some(({ jobId }) => jobId === id)) return true;
   return status.rollout !== undefined && (name === jobNameOf(jetJob) || name === dryRunJobName(jobNameOf(jetJob)));

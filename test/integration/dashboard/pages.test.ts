@@ -5,8 +5,8 @@ import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, onTestFin
 import type { LiveView } from "../../../src/dashboard/job-api-types.ts";
 import { launchChromium, openPage, region, waitForText } from "../../browser/chromium.ts";
 import { saveScreenshots, waitForLayout } from "../../browser/screenshots.ts";
-import { cluster } from "../../unit/cli/cluster-fixture.ts";
-import { jetJob, since } from "../../unit/cli/jetjob/job-fixture.ts";
+import { autoscaledCluster, cluster } from "../../unit/cli/cluster-fixture.ts";
+import { jetJob, jobId, ledgerConfigMap, since } from "../../unit/cli/jetjob/job-fixture.ts";
 import { operatorDeployment } from "../../unit/cli/operator-fixture.ts";
 import { testDashboard } from "../../unit/dashboard/dashboard-client.ts";
 import { fakeKubernetes } from "../../unit/dashboard/fake-kubernetes.ts";
@@ -27,7 +27,7 @@ import {
 } from "./cluster-fixtures.ts";
 import { type FixtureServer, type Message, startFixtureServer } from "./fixture-server.ts";
 import { jobMessages, logLines, overloadedGraph, stableJob } from "./job-fixtures.ts";
-import { joiningCluster, loadingCluster, stoppedCluster } from "./status-fixtures.ts";
+import { joiningCluster, loadingCluster, rolledBackJob, rollingBackJob, stoppedCluster } from "./status-fixtures.ts";
 
 const clusterPath = healthyCluster.row.path;
 const jobPath = stableJob.row.path;
@@ -163,6 +163,19 @@ describe("a cluster's page", () => {
 });
 
 describe("a job's page", () => {
+  test("does not call the job idle above a graph that shows input", async () => {
+    const row = { ...stableJob.row, data: "Idle" };
+    await show(
+      jobPath,
+      jobMessages({ ...stableJob, row, items: { in: 0, out: 0, countedAt: ago(5) } }, { state: "loading" }),
+    );
+    const facts = page.locator(".page-header");
+    await waitForText(facts, /DataIdle.*0 in, 0 out/);
+    server.send({ type: "live", part: ready(overloadedGraph) });
+    await waitForText(facts, "DataFlowing");
+    expect(await facts.textContent()).not.toContain("0 in");
+  });
+
   test("marks the slow stage, and charts the stage that the address names", async () => {
     await show(`${jobPath}?stage=sliding-window`, overloadedJob);
     expect(await page.getByRole("button", { name: "Slow stage score" }).textContent()).toMatch(/2\.79k\/s.*34 s.*100%/);
@@ -256,13 +269,15 @@ describe("with the real server, which reads statuses from an API server", () => 
 
   test("a stopped cluster shows its jobs as saved, and counts what it lists", async () => {
     kubernetes.put("jetclusters", stoppedCluster);
-    kubernetes.put("jetjobs", jetJob("fraud", { phase: "Suspended" }));
+    kubernetes.put("jetjobs", jetJob("fraud", { phase: "Suspended", jobStatus: "UNKNOWN" }));
     await open(clusterPath);
     await waitForText(region(page, "Jobs").getByRole("row", { name: "ingest_trades" }), "Idle: SAVED");
     expect(await namesIn("Jobs")).toEqual(["fraud", "ingest_trades"]);
     await page.locator(".stat", { hasText: "Jobs running" }).getByText("0 of 2", { exact: true }).waitFor();
     await page.getByRole("link", { name: "ingest_trades" }).click();
     await waitForText(main(), "It comes back with the cluster's start.");
+    await page.goto(new URL("/jetjobs/shop/fraud", page.url()).href);
+    await waitForText(main(), "Engine statusSAVED");
   });
 
   test("a normal start shows the progress of its current step, and nothing in red", async () => {
@@ -303,6 +318,56 @@ describe("with the real server, which reads statuses from an API server", () => 
     expect(await region(page, "Events").textContent()).not.toContain("of deleted");
   });
 
+  test("a retained job names its deleted JetJob, and leads to it when it has returned", async () => {
+    const fraud = jetJob("fraud");
+    const { metadata, data } = ledgerConfigMap(fraud, { retainedIn: "orders" });
+    const labels = { "jet-operator.io/job": "fraud" };
+    kubernetes.put("configmaps", { metadata: { name: metadata.name, namespace: "shop", labels }, data });
+    kubernetes.put("jetclusters", cluster("orders", { jobs: [{ id: jobId, name: "fraud", status: "SUSPENDED" }] }));
+    await open(`${clusterPath}/jobs/${jobId}`);
+    await waitForText(main(), /The JetJob fraud was deleted.*Apply that JetJob again.*retained delete fraud -n shop/);
+    expect(await main().textContent()).not.toContain("adopt");
+    kubernetes.put("jetjobs", fraud);
+    await page.getByRole("link", { name: "the page of fraud" }).click();
+    await waitForText(region(page, "Revisions"), "Current");
+  });
+
+  test("a rollback shows its steps and its cause, and then the revision that runs", async () => {
+    kubernetes.put("jetjobs", rollingBackJob);
+    await open("/jetjobs/shop/fraud");
+    await waitForText(region(page, "Rolling back to revision 1").locator("[aria-current=step]"), "Prepare");
+    await waitForText(region(page, "Last error"), /revision 2.*boom/);
+    kubernetes.put("jetjobs", rolledBackJob);
+    await waitForText(page.locator(".page-header"), /Problem: RolledBack.*Revision1.*RUNNING/);
+    await waitForText(region(page, "Blockers"), /RolledBack.*boom.*What to do/);
+    await waitForText(region(page, "Revisions").getByRole("row", { name: "Current" }), "example.com/fraud:1");
+  });
+
+  test("autoscaling that needs the user is a warning, and a copy that only the bucket has is offered", async () => {
+    const scaled = autoscaledCluster("orders");
+    const backupInBucket = { generation: 6, copiedSince: ago(600), location: "s3://backups/orders/generation-6" };
+    const lastBackupFailure = { since, reason: "VolumeFull", message: "The volume is full." };
+    kubernetes.put("jetclusters", { ...scaled, status: { ...scaled.status, backupInBucket, lastBackupFailure } });
+    await open(clusterPath);
+    await waitForText(region(page, "Autoscaling").locator(".tone-warning"), /HotKey.*One processor receives 85%/);
+    await waitForText(
+      region(page, "Backups"),
+      /Backups are failing.*The volume is full.*A recovery returnsThe copy in the bucket.*generation-6/,
+    );
+  });
+
+  test("a role that may read only JetClusters sees the cluster and its jobs, and each permission that it lacks", async () => {
+    for (const plural of ["jetjobs", "pods", "events", "configmaps", "statefulsets", "deployments"])
+      kubernetes.rejected[`/${plural}`] = 403;
+    kubernetes.put("jetclusters", cluster("orders", { jobs: [{ id: jobId, name: "fraud", status: "RUNNING" }] }));
+    await open(clusterPath);
+    await waitForText(region(page, "Members"), /list and watch pods.*orders-0.*Joined/);
+    await waitForText(region(page, "Events"), "list and watch events");
+    await region(page, "Jobs").getByRole("link", { name: "fraud" }).click();
+    await waitForText(main(), /may belong to a JetJob.*pods\/portforward/);
+    expect(await main().textContent()).not.toContain("adopt");
+  });
+
   test("a suspended job shows how far it is behind Kafka", async () => {
     const lastSnapshot = { completedAt: ago(7_300), bytes: 100, durationMillis: 5 };
     const flow = { state: "Flowing", lastKafkaLag: [{ source: "payments", records: 900 }] };
@@ -336,6 +401,72 @@ test("the keyboard leads from the overview to the charts of a stage", async () =
   await page.keyboard.press("Space");
   await expect.poll(() => page.getByRole("combobox").inputValue(), polling).toBe("score");
   expect(page.url()).toBe(`${server.origin}${jobPath}?stage=score`);
+});
+
+describe("the focus stays in view when the keyboard shows more or fewer", () => {
+  const numbers = Array.from({ length: 60 }, (_, index) => index + 10);
+  const manyEvents = numbers.map((number) => ({ ...events[0]!, id: `${number}`, message: `event ${number}` }));
+  const manyJobs = numbers.map((number) => jobRow(`job-${number}`));
+  const isFocusInView = () =>
+    page.evaluate(
+      "(({ top, bottom }) => top >= 0 && bottom <= innerHeight)(document.activeElement.getBoundingClientRect())",
+    );
+
+  test.each([
+    ["Events", "event 18"],
+    ["Jobs", "job-20"],
+  ])("%s", async (panel, firstNew) => {
+    const messages = clusterMessages({ ...healthyCluster, jobs: manyJobs });
+    await show(clusterPath, [...messages, { type: "events", part: ready(manyEvents) }]);
+    await waitForText(region(page, "Events"), "8 of 60");
+    await region(page, panel).getByRole("button", { name: "more" }).press("Enter");
+    await waitForText(region(page, panel), "60 of 60");
+    await waitForLayout(page);
+    expect([await isFocusInView(), await focusedText()]).toEqual([true, expect.stringContaining(firstNew)]);
+    await region(page, panel).getByRole("button", { name: "fewer" }).press("Enter");
+    await region(page, panel).getByRole("button", { name: "more" }).waitFor();
+    await waitForLayout(page);
+    expect([await isFocusInView(), await focusedText()]).toEqual([true, expect.stringContaining("more")]);
+  });
+});
+
+test("a status has one line in a narrow window, and never breaks within a word", async () => {
+  const rows = [
+    clusterRow("open", { severity: "problem", status: "ClientsNeedCertificates" }),
+    jobRow("overdue", { severity: "problem", status: "SnapshotsOverdue" }),
+    jobRow("ending", { severity: "progressing", status: "COMPLETING" }),
+  ];
+  await show("/", overviewMessages(rows));
+  await waitForText(region(page, "Jobs"), "COMPLETING");
+  /** Returns the lines of all statuses. */
+  const linesAt = async (width: number) => {
+    await page.setViewportSize({ width, height: 900 });
+    await waitForLayout(page);
+    return await page.evaluate<string[]>(`[...document.querySelectorAll("td .status")].flatMap((status) => {
+      const lines = new Map();
+      const texts = document.createTreeWalker(status, NodeFilter.SHOW_TEXT);
+      for (let text; (text = texts.nextNode()); ) {
+        if (text.parentElement.closest(".visually-hidden")) continue;
+        for (let at = 0; at < text.length; at++) {
+          const letter = new Range();
+          letter.setStart(text, at);
+          letter.setEnd(text, at + 1);
+          const { top } = letter.getBoundingClientRect();
+          lines.set(top, (lines.get(top) ?? "") + text.data[at]);
+        }
+      }
+      return [...lines.values()];
+    })`);
+  };
+  expect(new Set(await linesAt(360))).toEqual(new Set(rows.map(({ status }) => status)));
+  await saveScreenshots(page, "fixture-long-statuses");
+  const wholeWords = /^(Clients|Need|Certificates|Snapshots|Overdue|COMPLETING)+$/;
+  for (const width of [760, 1200]) {
+    expect(
+      (await linesAt(width)).filter((line) => !wholeWords.test(line)),
+      `at ${width} px`,
+    ).toEqual([]);
+  }
 });
 
 describe("a page that lacks data says what to do", () => {
@@ -415,7 +546,7 @@ describe("text from the cluster", () => {
 });
 
 async function expectToFitEveryWidth(): Promise<void> {
-  for (const width of [380, 760, 1000, 1200, 1600]) {
+  for (const width of [360, 760, 1000, 1200, 1600]) {
     await page.setViewportSize({ width, height: 900 });
     await waitForLayout(page);
     const tooWide = await page.evaluate(

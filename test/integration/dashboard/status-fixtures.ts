@@ -1,13 +1,18 @@
-/** The JetClusters that the operator's own code reports during a stop and a normal start. */
+/** The objects that the operator's own code reports during a stop, a normal start and a rollback. */
 
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
+import type { JetJob } from "../../../src/api/jetjob/jet-job.ts";
 import { beginRestore } from "../../../src/jetcluster/core/ledger/start-transitions.ts";
 import { plan } from "../../../src/jetcluster/core/plan/plan.ts";
 import { assess } from "../../../src/jetcluster/core/status/condition-inputs.ts";
 import { buildStatus } from "../../../src/jetcluster/core/status/status.ts";
+import type { JobObservation } from "../../../src/jetjob/core/model/observation.ts";
+import { planJob } from "../../../src/jetjob/core/plan/plan.ts";
+import { buildJobStatus } from "../../../src/jetjob/core/status/status.ts";
 import { jobId } from "../../unit/cli/jetjob/job-fixture.ts";
 import { archiveMode, claim, loadingCase, progress, savedArchive } from "../../unit/jetcluster/core/archive-fixture.ts";
 import { type Case, formedLedger, observe } from "../../unit/jetcluster/core/observation-fixture.ts";
+import { rolledBack, rollingBack } from "../../unit/jetjob/core/situations.ts";
 
 function reported(scenario: Case): JetCluster {
   const observation = observe(scenario);
@@ -43,3 +48,11 @@ export const joiningCluster = (pods: readonly number[]) =>
   });
 
 export const loadingCluster = reported({ ...loadingCase(), archiveProgress });
+
+function reportedJob(observation: JobObservation): JetJob {
+  return { ...observation.jetJob, status: buildJobStatus(observation, planJob(observation)) };
+}
+
+/** Revision 2 of the JetJob `fraud` has failed with the error `boom`. */
+export const rollingBackJob = reportedJob(rollingBack);
+export const rolledBackJob = reportedJob(rolledBack);

@@ -33,7 +33,8 @@ export async function fakeKubernetes() {
     const [plural = "", pod = ""] = pathname.split("/").reverse();
     if (plural === "log") return void response.write(state.logs[pod] ?? "");
     const [key = "", value] = searchParams.get("labelSelector")?.split("=") ?? [];
-    const selects = (kind: string, { metadata }: KubeObject) => kind === plural && metadata.labels?.[key] === value;
+    const selects = (kind: string, { metadata: { labels = {} } }: KubeObject) =>
+      kind === plural && (key === "" || (value === undefined ? key in labels : labels[key] === value));
     if (searchParams.has("watch")) {
       watches.set(response, selects);
       return response.on("close", () => watches.delete(response)).flushHeaders();

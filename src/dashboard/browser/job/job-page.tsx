@@ -13,12 +13,14 @@ import { Shell } from "../components/shell.tsx";
 import { Status } from "../components/status.tsx";
 import { Ago } from "../components/time.tsx";
 import { formatInteger } from "../model/format.ts";
+import { currentFlow } from "../model/load.ts";
 import { dataOf, keepLatest, type Latest } from "../model/page-state.ts";
 import type { ObjectRoute } from "../model/routes.ts";
 import { useStream } from "../state/use-stream.ts";
 import { LastError } from "./last-error.tsx";
 import { LiveLoad } from "./live-load.tsx";
 import { LogsPanel } from "./logs.tsx";
+import { OwnerNotice } from "./owner.tsx";
 import { RevisionsPanel } from "./revisions.tsx";
 import { SnapshotsPanel } from "./snapshots.tsx";
 
@@ -54,6 +56,7 @@ function Job({ job, state }: { readonly job: JobView; readonly state: Latest<Job
       {leadsWithError && <LastError error={lastError} />}
       <Blockers blockers={job.blockers} severity={row.severity} />
       {row.summary && !isExplained && <Notice tone={row.severity} title={row.summary} />}
+      {job.owner && <OwnerNotice owner={job.owner} />}
       {job.warnings && (
         <section class="stack" aria-label="Warnings">
           {job.warnings.map(({ reason, message }) => (
@@ -88,8 +91,10 @@ const backlogBadges: Readonly<Record<Backlog, { readonly severity: Severity; rea
 };
 
 function JobHeader({ job, live }: { readonly job: JobView; readonly live: Part<LiveView> | undefined }) {
-  const { row, items } = job;
-  const backlog = (live?.state === "ready" ? live.data.backlog : undefined) ?? job.backlog;
+  const { row } = job;
+  const measured = live?.state === "ready" ? live.data : undefined;
+  const { data, items } = currentFlow({ data: row.data, items: job.items }, measured);
+  const backlog = measured?.backlog ?? job.backlog;
   const badge = backlog && backlogBadges[backlog];
   return (
     <PageHeader row={row} badge={badge && <Status severity={badge.severity}>{badge.label}</Status>}>
@@ -99,7 +104,7 @@ function JobHeader({ job, live }: { readonly job: JobView; readonly live: Part<L
       </Fact>
       <Fact label="Revision">{row.revision}</Fact>
       <Fact label="Engine status">{job.engineStatus}</Fact>
-      <Fact label="Data">{row.data}</Fact>
+      <Fact label="Data">{data}</Fact>
       {items && (
         <Fact label="Items">
           {formatInteger(items.in)} in, {formatInteger(items.out)} out (<Ago at={items.countedAt} />)

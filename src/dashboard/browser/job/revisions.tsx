@@ -4,13 +4,11 @@ import { Ago } from "../components/time.tsx";
 import { noValue } from "../model/format.ts";
 
 export function RevisionsPanel({ job: { revisions, row } }: { readonly job: JobView }) {
+  if (!row.managed) return null;
   if (revisions.length === 0) {
-    const explanation = row.managed
-      ? "No revision has been submitted yet."
-      : "This job was submitted without a JetJob. Apply a JetJob with its name and spec.adopt to manage its revisions.";
     return (
       <Panel title="Revisions">
-        <p class="empty">{explanation}</p>
+        <p class="empty">No revision has been submitted yet.</p>
       </Panel>
     );
   }

@@ -1,4 +1,4 @@
-import type { LiveView, LoadMeasurements } from "../../job-api-types.ts";
+import type { JobView, LiveView, LoadMeasurements } from "../../job-api-types.ts";
 
 export type Pressure = "low" | "high";
 
@@ -39,4 +39,18 @@ export function withoutMissingEnds(live: LiveView): LiveView {
   const blank = <Load extends LoadMeasurements>(load: Load, index: number): Load => ({ ...load, ...blanks[index] });
   const history = live.history.map((sample) => ({ ...sample, vertices: sample.vertices.map(blank) }));
   return { ...live, vertices: live.vertices.map(blank), history };
+}
+
+interface Flow {
+  readonly data: string | undefined;
+  readonly items: JobView["items"];
+}
+
+/** The status is older than the graph, so it must not deny input that the graph shows. */
+export function currentFlow(reported: Flow, live: LiveView | undefined): Flow {
+  const { data = "Idle", items } = reported;
+  const sources = live?.vertices.filter(({ name }) => !live.edges.some(({ to }) => to === name)) ?? [];
+  const hasNewInput = sources.some(({ outPerSecond, totalOut }) => outPerSecond || (totalOut && items?.in === 0));
+  if (!hasNewInput) return reported;
+  return { data: data === "Idle" ? "Flowing" : data, items: items?.in ? items : undefined };
 }

@@ -168,6 +168,16 @@ describe("a job's page", () => {
     await vi.waitFor(() => expect(names).toEqual(["running"]), { timeout: 30_000 });
   });
 
+  test.each([
+    ["Start", "Loading", "The job's cluster is starting."],
+    ["Stop", "Halting", "The job's cluster is stopping."],
+  ])("asks no member during a %s in step %s", async (kind, step, message) => {
+    kubernetes.put("jetclusters", cluster("orders", { jobs, operation: { kind, step, startedAt: since } }));
+    const page = await open("/jetjobs/shop/fraud");
+    await page.until("live", (latest) => expect(latest?.part).toMatchObject({ state: "unavailable", message }));
+    expect(kubernetes.requests.join()).not.toContain("portforward");
+  });
+
   test("does not connect to a pod that the status names but that is not a member", async () => {
     const members = [{ pod: "database-0", state: "Joined" }];
     kubernetes.put("jetclusters", cluster("orders", { jobs, members }));
@@ -301,6 +311,15 @@ test("no page contains a value of a spec, a recognizable secret or the user's cr
 
 describe("an outdated status", () => {
   const row = { status: "NotSeenByOperator", severity: "problem" };
+
+  test("is not reported right after an edit", async () => {
+    const page = await open("/jetjobs/shop/fraud");
+    await page.until("job", (message) => expect(message?.part.state).toBe("ready"));
+    const edited = jetJob("fraud", {}, { suspend: true });
+    kubernetes.put("jetjobs", { ...edited, metadata: { ...edited.metadata, generation: 4 } });
+    await page.until("job", (message) => expect(JSON.stringify(message)).toContain("Resume the job"));
+    expect(JSON.stringify(page.messages)).not.toContain(row.status);
+  });
 
   test("is marked in the overview and on a job's page if the operator is down", async () => {
     kubernetes.put("deployments", {

@@ -102,6 +102,11 @@ test("a stopped cluster lists and counts its saved jobs", () => {
   expect(clusterRow(objects.cluster, presenter, objects.jetJobs)).toMatchObject({ runningJobs: 0, totalJobs: 2 });
 });
 
+test("a saved job is not called UNKNOWN while the members shut down", () => {
+  const halting = cluster("orders", { jobs: [{ id: jobId, status: "UNKNOWN" }], savedJobs: [{ id: jobId }] });
+  expect(jobRows({ cluster: halting, jetJobs: [] }, presenter)).toMatchObject([{ status: "SAVED", severity: "idle" }]);
+});
+
 test("no job is green without an operator, and a failed preparation is not called progress", () => {
   const running = cluster("orders", { jobs: [{ id: "1", status: "RUNNING" }] });
   const outdated = markOutdated(running, { observed: "no operator runs", since });
