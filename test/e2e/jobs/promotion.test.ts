@@ -4,7 +4,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { naming } from "../../naming.ts";
 import { nextReader } from "../support/archive/archived-clusters.ts";
 import { connectionTarget } from "../support/jobs/job-cluster.ts";
-import { accounts, findWrongTotals, startTraffic, type Total } from "../support/jobs/kafka.ts";
+import { accounts, findWrongTotals, type Total } from "../support/jobs/kafka.ts";
 import { mapsJob, preparePromotion } from "../support/jobs/promotion.ts";
 
 const namespace = "jet-e2e-promotion";
@@ -20,8 +20,7 @@ afterAll(() => resources.disposeAsync());
 const inOrder = (totals: readonly Total[]) => totals.toSorted((a, b) => a.count - b.count);
 
 test("the copy continues with exact results and complete maps, while the original runs unharmed", async () => {
-  const { production, staging, original, promoted, traffic, s3, copy } = setup;
-  const output = await startTraffic(namespace, { input: "unused", output: "promoted", partitions: 2 });
+  const { production, staging, original, promoted, traffic, output, s3, copy } = setup;
   await promoted.apply({ ...mapsJob("promoted"), startFrom: { token: "1", copy: { ...copy, s3 } } });
   expect((await promoted.ready()).status?.startFrom).toMatchObject({
     ...{ result: "Applied", copy: expect.stringMatching(/^backup-1-/) },

@@ -44,6 +44,8 @@ export async function preparePromotion(namespace: string, resources: AsyncDispos
   await production.apply({ ...clusterSpec, backup: {} });
   await startKafka(namespace);
   const traffic = await startTraffic(namespace, { input: "payments", output: "staged", partitions: 2 });
+  // This creates the topic of the promoted job, and reads it.
+  const output = await startTraffic(namespace, { input: "unused", output: "promoted", partitions: 2 });
   const original = testedJob(staging, "totals", () => operator);
   await original.apply(mapsJob("staged"));
   await Promise.all([original.ready(), production.ready(1)]);
@@ -55,5 +57,5 @@ export async function preparePromotion(namespace: string, resources: AsyncDispos
   const s3 = { ...bucket.s3("reader"), prefix: `${namespace}/${staging.name}` };
   const copy = { job: original.name, original: "Running" as const, maps: promotedMaps.map((name) => ({ name })) };
   const promoted = testedJob(production, "promoted", () => operator);
-  return { staging, production, original, promoted, traffic, s3, copy };
+  return { staging, production, original, promoted, traffic, output, s3, copy };
 }
