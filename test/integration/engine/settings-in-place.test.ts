@@ -1,11 +1,13 @@
 /** The test plays the kubelet: it replaces each member's `settings.yaml` with the one that the operator builds. */
 
-import { renameSync, writeFileSync } from "node:fs";
+import { mkdtempDisposableSync, renameSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { createSettingsClient } from "../../../src/engine/member-settings.ts";
 import { mountedFiles } from "../../../src/jetcluster/core/desired/settings/settings-file.ts";
 import { desiredContext } from "../../unit/jetcluster/core/desired/desired-fixture.ts";
+import { readReport, startArchiveProgram } from "../archive/program.ts";
 import { eventually } from "./eventually.ts";
 import {
   clusterName,
@@ -151,6 +153,13 @@ describe.each(enginesToTest().filter((version) => !version.startsWith("4.")))("o
     await apply(edited(blobs(40)));
     await first.command("fill blobs 3000 10");
     expect(Number(await first.command("size blobs"))).toBeLessThanOrEqual(13 * 40);
+  });
+
+  test("a backup reads the maps whose settings have changed", async () => {
+    using directory = mkdtempDisposableSync(join(tmpdir(), "jet-settings-"));
+    const places = { volume: directory.path, terminationMessagePath: join(directory.path, "result") };
+    const { ended } = await startArchiveProgram("backup", cluster, places, { size: 2, keep: 1 });
+    expect(await ended, readReport(places.terminationMessagePath)).toBe(0);
   });
 
   const index = (attribute: string, name?: string) => ({

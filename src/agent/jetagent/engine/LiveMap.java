@@ -4,6 +4,7 @@ import com.hazelcast.config.IndexConfig;
 import com.hazelcast.config.IndexType;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
+import com.hazelcast.internal.config.MapConfigReadOnly;
 import com.hazelcast.internal.partition.IPartition;
 import com.hazelcast.internal.serialization.Data;
 import com.hazelcast.map.impl.MapService;
@@ -71,8 +72,9 @@ public final class LiveMap {
         return (Map<String, IndexConfig>) call("getIndexDefinitions");
     }
 
+    /** The engine casts the configuration to its read-only class when a save asks for it. */
     public void setConfig(MapConfig config) {
-        call("setMapConfig", config);
+        call("setMapConfig", new MapConfigReadOnly(config));
     }
 
     /** The old evictor goes first, because it would enforce a size that the new policy may ignore. */
