@@ -1,6 +1,12 @@
 import { describe, expect, test } from "vitest";
-import type { JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
+import type { JetCluster, JetClusterSpecInput } from "../../src/api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../src/api/jetcluster/labels-annotations-and-names.ts";
+import { at } from "../../src/hazelcast/config-tree.ts";
+import {
+  buildInitialObservation,
+  type ClusterObjects,
+} from "../../src/jetcluster/core/forecast/build-initial-observation.ts";
+import { forecast } from "../../src/jetcluster/core/forecast/predict-operator-steps.ts";
 import { readSettingsRecord } from "../../src/jetcluster/core/model/settings/settings-record.ts";
 import { resources } from "../../src/kube/resource-types.ts";
 import { applyMergePatch } from "../../src/lib/merge-patch.ts";
@@ -10,6 +16,7 @@ import { invariants } from "./invariants/all.ts";
 import { crashLane, stormLane } from "./lanes.ts";
 import type { StoredObject } from "./model/api-server.ts";
 import { specialEntries } from "./model/settings-agents.ts";
+import { simulatedOperatorSettings } from "./operator.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { isRefused, settingsWorkloads, withMaps } from "./settings-workloads.ts";
 import { clusterName } from "./stored-cluster.ts";
@@ -175,6 +182,57 @@ describe("after a refused edit", () => {
     expect(await change(withMaps(60, specialEntries.invalid), 10_000)).toEqual([0, "Blocked"]);
     world.settingsAgents.areEntriesCorrected = true;
     expect(await change({}, 240_000)).toEqual([3, "Settled"]);
+  });
+});
+
+function forecastOf({ api, cluster, statefulSet, pods, timeline }: World, spec: JetClusterSpecInput) {
+  const configMap = api.list(resources.configMaps).find((each) => at(each, ["data", "hazelcast.yaml"]));
+  const claims = api.list(resources.persistentVolumeClaims);
+  const objects = { statefulSet, pods, configMap, claims, nameConflicts: [] } as object as ClusterObjects;
+  const edited = { ...cluster, spec: { ...cluster?.spec, ...spec } } as object as JetCluster;
+  return forecast(buildInitialObservation(edited, objects, simulatedOperatorSettings, timeline.now));
+}
+
+describe("an unknown key", () => {
+  const misspelled = { config: { hazelcast: { map: { sessions: { "time-to-live-second": 15 } } } } };
+  const blockedBy = [{ check: "InvalidSettings", observed: naming("time-to-live-second;") }];
+
+  test("stops no member, stays out through a stop and a drain, and its correction applies in place", async () => {
+    const { world, change } = await runningCluster({ replicas: 1 });
+    await until(world, ({ cluster }) => cluster?.status?.jobsSummary !== undefined);
+    expect(forecastOf(world, misspelled)).toMatchObject({ ends: "Blocked", steps: [], obstacles: blockedBy });
+    expect(await change(misspelled, 60_000)).toEqual([0, "Blocked"]);
+    expect(world.cluster?.status?.blockedBy).toMatchObject(blockedBy);
+    await stop(world);
+    edit({ suspend: false }).act(world);
+    await until(world, (now) => isSteady(now) && isRefused(now));
+    deletePod(0).act(world);
+    await world.timeline.advance(120_000);
+    expect(world.events.filter(({ reason }) => reason === "RestoreCompleted")).toHaveLength(2);
+    await until(world, (now) => isSteady(now) && isRefused(now));
+    const maps = world.engine.joined.map((member) => world.settingsAgents.settingsOf(member)?.map);
+    expect(maps).toEqual([withMaps(60).config.hazelcast.map]);
+    expect(await change(withMaps(15), 60_000)).toEqual([0, "Settled"]);
+  });
+
+  test("holds back another change and the start that needs it, but no stop", async () => {
+    const { world, change } = await runningCluster();
+    expect(await change({ ...misspelled, jvm: { heapPercent: 50 } }, 60_000)).toEqual([0, "Blocked"]);
+    await stop(world);
+    expect(await change({ suspend: false }, 60_000)).toEqual([0, "Blocked"]);
+    expect(world.cluster?.status?.blockedBy).toMatchObject(blockedBy);
+    expect(await change(withMaps(15), 150_000)).toEqual([3, "Settled"]);
+  });
+
+  test("does not keep a pod that could not run from coming back", async () => {
+    const { world, change } = await runningCluster();
+    expect(await change(misspelled, 10_000)).toEqual([0, "Blocked"]);
+    makeUnschedulable(2).act(world);
+    deletePod(2).act(world);
+    await world.timeline.advance(400_000);
+    makeUnschedulable(undefined).act(world);
+    await until(world, (now) => isSteady(now) && isRefused(now));
+    expect(await change(withMaps(60), 60_000)).toEqual([0, "Settled"]);
   });
 });
 

@@ -12,7 +12,7 @@ const isStandaloneJet = "has(self.version) && self.version.startsWith('4.')";
 const jetIgnoresUnknownKeys = ([, file, section]: readonly string[]) => file === "hazelcast" || section === undefined;
 
 /** This JVM option can turn off schema validation, so that the engine starts despite unknown keys. */
-const schemaValidationOption = "-Dhazelcast.config.schema.validation.enabled=";
+export const schemaValidationOption = "-Dhazelcast.config.schema.validation.enabled=";
 const overridesSchemaValidation = `has(self.jvm.options) && self.jvm.options.exists(option, option.startsWith('${schemaValidationOption}'))`;
 
 /**

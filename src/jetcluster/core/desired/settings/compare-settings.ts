@@ -11,30 +11,42 @@ import type { DesiredSettings } from "../../model/settings/settings-facts.ts";
 import type { DesiredContext } from "../desired-state-inputs.ts";
 import { type EngineFiles, engineFiles } from "../engine-config/render-config-files.ts";
 import { templateHash } from "../pod/pod-template.ts";
-import { desiredSettingsRecord, type Entries, mountedFiles, settingsFileName, splitConfig } from "./settings-file.ts";
+import { findAddedUnknownKey } from "./find-unknown-key.ts";
+import {
+  desiredSettingsRecord,
+  type Entries,
+  mountedFiles,
+  type SplitConfig,
+  settingsFileName,
+  splitConfig,
+} from "./settings-file.ts";
 
 /** @param running the files in the ConfigMap */
 export function compareSettings(context: DesiredContext, running: EngineFiles | undefined): DesiredSettings {
   const { settingsRecord: current } = context;
-  const after = splitConfig(engineFiles(context)).entries;
-  const before = running?.["hazelcast.yaml"] === engineFiles(context)["hazelcast.yaml"] ? after : readEntries(running);
+  const desired = splitConfig(engineFiles(context));
+  const old = running?.["hazelcast.yaml"] === engineFiles(context)["hazelcast.yaml"] ? desired : readConfig(running);
   const hash = desiredSettingsRecord(context)?.hash;
   const file = mountedFiles(context)[settingsFileName] ?? "";
   const isInConfigMap = running?.[settingsFileName] === file;
-  const facts = { hash: hash ?? "", file, isInConfigMap, consequences: before ? listConsequences(before, after) : [] };
-  if (!before || hash === undefined || current?.hash === undefined || current.hash === hash) return facts;
-  const changes = listChanges(before, after);
-  if (!changes.every(isPossibleInPlace)) return facts;
+  const consequences = old ? listConsequences(old.entries, desired.entries) : [];
+  const facts = { hash: hash ?? "", file, isInConfigMap, consequences };
+  if (!old) return facts;
+  const reason = old === desired ? undefined : findAddedUnknownKey(context, old);
+  if (hash === undefined || current?.hash === undefined || current.hash === hash)
+    return reason === undefined ? facts : { ...facts, unknownKey: { reason } };
+  const changes = listChanges(old.entries, desired.entries);
+  if (reason === undefined && !changes.every(isPossibleInPlace)) return facts;
   const edit = {
     templateHash: templateHash({ ...context, settingsRecord: { ...current, hash } }),
     addsOrRemovesEntries: changes.some(({ addsOrRemoves }) => addsOrRemoves),
   };
-  return { ...facts, edit };
+  return reason === undefined ? { ...facts, edit } : { ...facts, unknownKey: { reason, edit } };
 }
 
-function readEntries(files: EngineFiles | undefined): Entries | undefined {
+function readConfig(files: EngineFiles | undefined): SplitConfig | undefined {
   try {
-    return files?.["hazelcast.yaml"] === undefined ? undefined : splitConfig(files).entries;
+    return files?.["hazelcast.yaml"] === undefined ? undefined : splitConfig(files);
   } catch {
     return undefined;
   }

@@ -3,6 +3,7 @@
  * structures of `hazelcast.yaml`, which the agent must not parse again, because that would pick up rotated secrets.
  */
 
+import { entryKeys } from "../../../../api/jetcluster/engine-keys/data-structure-keys.ts";
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { Tree } from "../../../../hazelcast/config-tree.ts";
 import { isInternal } from "../../../../hazelcast/data-structure-config.ts";
@@ -14,12 +15,12 @@ import { type EngineFiles, engineFiles } from "../engine-config/render-config-fi
 
 export const settingsFileName = "settings.yaml";
 
-const sections = ["map", "multimap", "replicatedmap", "queue", "list", "set", "ringbuffer", "topic", "reliable-topic"];
+const sections = Object.keys(entryKeys);
 
 /** The entries of data structures, by section and name. */
 export type Entries = Readonly<Record<string, Tree>>;
 
-interface SplitConfig {
+export interface SplitConfig {
   readonly entries: Entries;
   /** The rest of `hazelcast.yaml`, which only a restart changes. */
   readonly fixed: Tree;

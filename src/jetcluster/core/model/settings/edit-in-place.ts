@@ -30,12 +30,18 @@ export function isEditInPlace(facts: Facts): boolean {
   return editForMembers(facts) !== undefined && (has("Invalid") || has("Checking") || !has("NeedsRestart"));
 }
 
-/** Returns the recorded refusal if the spec still has those settings. Another operator version may hash them differently. */
+/**
+ * Returns the refusal of an unknown key, or the recorded refusal if the spec still has those settings. Another operator
+ * version may hash them differently.
+ */
 export function standingRefusal({
   statefulSet,
   settings,
   specHash,
 }: Pick<Observation, "statefulSet" | "settings" | "specHash">): SettingsRefusal | undefined {
+  // Without a hash of the settings, it ends with any edit that makes the key acceptable, such as another version.
+  if (settings?.unknownKey && statefulSet?.specHash !== specHash)
+    return { hash: "none", specHash, reason: settings.unknownKey.reason };
   const refused = statefulSet?.settings?.refused;
   return refused?.specHash === specHash || refused?.hash === settings?.hash ? refused : undefined;
 }

@@ -10,6 +10,8 @@ export interface DesiredSettings {
   readonly isInConfigMap: boolean;
   /** Set if they differ from the recorded ones, and neither the rest of the template nor the kind of change needs a restart. */
   readonly edit?: SettingsEdit;
+  /** Set instead of `edit` if they add a key with which no member would start. */
+  readonly unknownKey?: { readonly reason: string; readonly edit?: SettingsEdit };
   /** What the difference does to existing data. */
   readonly consequences: readonly string[];
 }

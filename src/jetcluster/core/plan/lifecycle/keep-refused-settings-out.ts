@@ -1,13 +1,15 @@
 /**
- * Keeps settings that a member has refused out of the members' files. Only running members of the current template can be
- * asked, so the StatefulSet remembers their refusal through a stop, a failing pod and an operator upgrade.
+ * Keeps settings that have an unknown key, or that a member has refused, out of the members' files. Only running members of the
+ * current template can be asked, so the StatefulSet remembers a refusal through a stop, a failing pod and an operator upgrade.
  */
 
 import { truncateText } from "../../../../lib/truncate-text-and-format-time.ts";
 import { withNextEpoch } from "../../ledger/transition-helpers.ts";
 import { editCommand } from "../../messages/kubectl-commands.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
+import { anyPodStuck } from "../../model/pods/find-stuck-and-non-member-pods.ts";
 import { editForMembers, reasonLimit, standingRefusal } from "../../model/settings/edit-in-place.ts";
+import type { DesiredSettings } from "../../model/settings/settings-facts.ts";
 import type { SettingsRefusal } from "../../model/settings/settings-record.ts";
 import { podSpecChanged } from "../../model/spec/stop-or-restart-needed.ts";
 import { planEffect } from "../step/build-effect-step.ts";
@@ -26,12 +28,25 @@ export function trackRefusedSettings(context: LedgerContext): Step | undefined {
 
 function currentRefusal(context: LedgerContext): SettingsRefusal | undefined {
   const { settings, specHash, memberSettings } = context;
+  if (settings?.unknownKey) return unknownKeyToRecord(context, settings);
   const isAsked = editForMembers(context) !== undefined;
   const reason = isAsked ? reasonOfMembers(context) : unrecordedReason(context);
   if (settings && reason !== undefined) return { hash: settings.hash, specHash, reason };
   const verdicts = (isAsked && memberSettings?.verdicts) || [];
   const isWithdrawn = verdicts.length > 0 && verdicts.every(({ kind }) => kind !== "Checking");
   return isWithdrawn ? undefined : standingRefusal(context);
+}
+
+/**
+ * A recorded refusal lets the members start with the template that they have, so the edit must change nothing else. If a pod
+ * cannot run, the edit may be meant as its repair, and the pod's failure would hide a recorded refusal.
+ */
+function unknownKeyToRecord(context: LedgerContext, settings: DesiredSettings): SettingsRefusal | undefined {
+  const recorded = context.statefulSet?.settings?.refused;
+  if (recorded?.specHash === context.specHash) return recorded;
+  const edit = settings.unknownKey?.edit;
+  const changesNothingElse = edit && editForMembers({ ...context, settings: { ...settings, edit } });
+  return changesNothingElse && !anyPodStuck(context) ? standingRefusal(context) : undefined;
 }
 
 function reasonOfMembers({ memberSettings }: LedgerContext): string | undefined {
@@ -51,9 +66,10 @@ function unrecordedReason(context: LedgerContext): string | undefined {
 export function settingsNotRefused(context: LedgerContext): Blocker | undefined {
   const refusal = standingRefusal(context);
   if (!refusal) return undefined;
-  const action = podSpecChanged(context)
-    ? "revert those settings, so that the other changes can be applied, and add them again afterward"
-    : "correct or revert the edit";
+  const action =
+    podSpecChanged(context) && !context.settings?.unknownKey
+      ? "revert those settings, so that the other changes can be applied, and add them again afterward"
+      : "correct or revert the edit";
   return {
     check: "InvalidSettings",
     observed: reasonOfMembers(context) ?? refusal.reason,
