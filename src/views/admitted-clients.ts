@@ -10,17 +10,20 @@ type Client = JetCluster["spec"]["network"]["clients"][number];
 export function describeAdmittedClients({
   metadata,
   spec,
+  status,
 }: JetCluster): { text: string; command?: string } | undefined {
   const { policy, clients } = spec.network;
   if (policy === "None") return undefined;
-  if (clients.length > 0)
-    return {
-      text: `connections time out unless spec.network.clients admits them: ${clients.map(describeClient).join("; ")}`,
-    };
+  // Only a cluster with TLS is Ready on a network that ignores policies.
+  const timeOut = status?.tls ? "time out, if the network enforces policies" : "time out";
+  if (clients.length > 0) {
+    const admitted = clients.map(describeClient).join("; ");
+    return { text: `connections that spec.network.clients does not admit ${timeOut}; it admits: ${admitted}` };
+  }
   const matchLabels = { "client-of": metadata.name };
   return {
     text:
-      "spec.network.clients is empty, so the connections of all clients time out; " +
+      `spec.network.clients is empty, so the connections of all clients ${timeOut}; ` +
       `the command admits the pods of this namespace that have the label client-of=${metadata.name}`,
     command: patchCommand(metadata, { network: { clients: [{ podSelector: { matchLabels } }] } }),
   };

@@ -17,3 +17,10 @@ test.each<[object, string]>([
 test("nothing is said without a NetworkPolicy", () => {
   expect(describeAdmittedClients(cluster("orders", {}, { network: { policy: "None" } }))).toBeUndefined();
 });
+
+test("with TLS, the timeouts are stated only for a network that enforces policies", () => {
+  const plain = cluster("orders", {});
+  const withTls = cluster("orders", { tls: { stage: "Required" } });
+  expect(describeAdmittedClients(plain)?.text).not.toContain("enforces policies");
+  expect(describeAdmittedClients(withTls)?.text).toContain("if the network enforces policies");
+});
