@@ -42,6 +42,7 @@ export function prepareWait(
     const show = createProgressPrinter(call.terminal);
     const title = objectTitle(edit.object);
     const warned = new Set(edit.notes);
+    // @anyText A warning is printed only once.
     const warn = (cluster: JetCluster) => {
       const warnings = [...warningsAbout(cluster), ...(goal === "stopped" ? [] : jobsOnHoldNotice(session, cluster))];
       for (const warning of warnings.filter((each) => !warned.has(each))) {
