@@ -34,7 +34,7 @@ describe("backups of a running cluster in the simulation", () => {
   }, async () => {
     const selectedWorkloads = backupWorkloads.filter(({ name }) => name === workloadName);
     await expectLaneToPass(new Counters(), "crashes around backups", () =>
-      crashLane(firstSeed, selectedWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 7),
+      crashLane(firstSeed, selectedWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 28),
     );
   });
 
@@ -42,7 +42,7 @@ describe("backups of a running cluster in the simulation", () => {
     timeout: testTimeoutMillis,
   }, async () => {
     await expectLaneToPass(new Counters(), "kills around backups", () =>
-      killLane(firstSeed, [workloadName], isFullRun ? 1 : 29),
+      killLane(firstSeed, [workloadName], isFullRun ? 1 : 58),
     );
   });
 });

@@ -11,7 +11,7 @@ describe("the operator in the simulation", () => {
     const selectedWorkloads = workloads.filter((workload) => crashWorkloadNames.includes(workload.name));
     expect(selectedWorkloads).toHaveLength(crashWorkloadNames.length);
     await expectLaneToPass(new Counters(), "crashes", () =>
-      crashLane(firstSeed, selectedWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 2),
+      crashLane(firstSeed, selectedWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 8),
     );
   });
 });

@@ -16,7 +16,7 @@ import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
  * In 583, members are lost before a revision that could not start is rolled back.
  */
 const rareSeeds = [286, 433, 528, 562, 583];
-const consecutiveSeeds = Array.from({ length: isFullRun ? 1_000 : 15 }, (_, index) => firstSeed + index);
+const consecutiveSeeds = Array.from({ length: isFullRun ? 1_000 : 6 }, (_, index) => firstSeed + index);
 const stormSeeds = [...new Set([...consecutiveSeeds, ...rareSeeds])];
 /** A crash before a write leaves nearly the same state as one after the previous write, so the short run omits it. */
 const outcomes: readonly WriteOutcome[] = isFullRun
@@ -40,7 +40,7 @@ describe("JetJobs in the simulation", { timeout: testTimeoutMillis }, () => {
     expect(requiredCases.filter((name) => reached.of(name) === 0)).toEqual([]);
   });
 
-  test.each(["deployment", "upgrade", "rollback"])(
+  test.each(isFullRun ? ["deployment", "upgrade", "rollback"] : ["upgrade"])(
     "the operator can crash at any write or command of the %s",
     async (name) => {
       await expectLaneToPass(new Counters(), `crashes in the ${name}`, () =>

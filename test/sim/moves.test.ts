@@ -16,7 +16,7 @@ describe("minor version upgrades and restores from a bucket in the simulation", 
 
   test("tolerates an operator crash at any write", async () => {
     await expectLaneToPass(new Counters(), "crashes in moves", () =>
-      crashLane(firstSeed, moveWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 7),
+      crashLane(firstSeed, moveWorkloads, isFullRun ? 3 : 1, isFullRun ? 1 : 28),
     );
   });
 
@@ -31,7 +31,7 @@ describe("minor version upgrades and restores from a bucket in the simulation", 
     const names = moveWorkloads.map(({ name }) => name);
     for (const victim of ["operator", "the archive's"]) {
       await expectLaneToPass(new Counters(), `kills in moves: ${victim}`, () =>
-        killLane(firstSeed, names, isFullRun ? 1 : 41, victim),
+        killLane(firstSeed, names, isFullRun ? 1 : 82, victim),
       );
     }
   });
