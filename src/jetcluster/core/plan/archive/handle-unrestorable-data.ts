@@ -1,6 +1,6 @@
 import type { StartOperation } from "../../ledger/operation.ts";
 import { skipUnrestorable } from "../../ledger/start-transitions.ts";
-import { accepting } from "../../messages/common-remedies.ts";
+import { accepting, editSpec } from "../../messages/common-remedies.ts";
 
 import type { ArchiveJobFacts } from "../../model/archive/archive-pvc-and-job-types.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
@@ -26,18 +26,19 @@ export function handleRejectedData(
     const next = skipUnrestorable(context.ledger, requiredAcceptValue(context, "lose-data"));
     return planEffect(context, { kind: "WriteLedger", ledger: next }, "accepted: starting without the rejected data");
   }
+  const startWithout = accepting(
+    context,
+    "lose-data",
+    "to start without this data, which is lost for good once later stops have replaced " +
+      `archive ${context.ledger.archive?.generation}`,
+  );
   return blocked({
     check: "RestoreFailed",
     observed: work.problem ?? "the members rejected a part of the archive",
     needed: "members that accept all data of the archive",
     remedies: [
-      { action: "correct the spec, and the operator starts again with it" },
-      accepting(
-        context,
-        "lose-data",
-        "to start without this data, which is lost for good once later stops have replaced " +
-          `archive ${context.ledger.archive?.generation}`,
-      ),
+      editSpec(context, "correct the spec, and the operator starts again with it"),
+      { ...startWithout, role: "LastResort" },
     ],
   });
 }

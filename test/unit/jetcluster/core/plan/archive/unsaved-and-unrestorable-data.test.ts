@@ -42,6 +42,10 @@ describe("a restore that the members reject", () => {
     expect(status(rejected).acceptances).toMatchObject([{ action: "lose-data", explainedBy: "RestoreFailed" }]);
   });
 
+  test("suggests correcting the spec, and never the loss", () => {
+    expect(status(rejected).blockedBy?.[0]?.command).toMatch(/^kubectl edit jetcluster /);
+  });
+
   test("starts over with a corrected spec, as any failed restore does", () => {
     expect(next({ ...rejected, specHash: "other" })).toMatch(/^Scale 3→0/);
     expect(next({ ...loadingCase({ phase: "Failed" }), specHash: "other" })).toMatch(/^Scale 3→0/);
