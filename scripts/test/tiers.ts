@@ -1,7 +1,7 @@
 /**
  * Decides which command runs which test file.
  * - `quick`: `npm test`, which runs before every commit.
- * - `cluster`: `npm run test:cluster`, which runs with `npm test` before every merge. Together they have a budget of 55
+ * - `cluster`: `npm run test:cluster`, which runs with `npm test` before every merge. Together they have a budget of 65
  * minutes.
  * - `full`: only `npm run test:full`, which runs the other tiers too.
  */
@@ -70,22 +70,25 @@ export const fullOnlyFiles = [
     "archive/stop-and-start", // lifecycle/main-story and lifecycle/create-to-delete
     "backup/scheduled-backups", // backup/automatic-restore
     "chaos/short-run", // failures/outage and failures/lost-partitions
+    "failures/absent-pod", // failures/outage, and the simulation's lasting-faults
     "failures/deleted-pods", // lifecycle/main-story
     "failures/last-good-copy", // failures/lost-partitions and lifecycle/main-story
     "failures/split-brain", // failures/outage
-    "failures/dead-node", // failures/absent-pod
+    "failures/dead-node", // failures/outage
     "hot-restart/volumes", // hot-restart/stop-and-start
     "install/install-and-scrape", // lifecycle/main-story, install/upgrade and chart/alerts
     "install/publish-release", // install/dockerfile
     "jobs/exact-results", // restarts/generated-jobs
     "jobs/kafka-records", // kafka/records
     "lifecycle/manual-changes", // lifecycle/create-to-delete and desired/children
-    "lifecycle/refused-by-kubernetes", // plugin/why
+    "lifecycle/refused-by-kubernetes", // controller/namespace-limits
     "lifecycle/smallest-manifests", // lifecycle/main-story and install/upgrade
-    "lifecycle/without-archive", // plugin/why
+    "lifecycle/without-archive", // lifecycle/create-to-delete
     "members/settings-in-place", // engine/settings-in-place
     "members/engine-versions", // desired/rendered-config and archive/other-minor-version
     "members/own-pod", // desired/class-path-download and desired/start-command
+    "network/ignored-policies", // lifecycle/main-story, and the simulation's network-policy
+    "plugin/why", // cli/printed-commands and backup/automatic-restore
   ]),
   ...paths("integration", [
     "archive/archive-job", // lifecycle/main-story
