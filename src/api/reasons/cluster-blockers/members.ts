@@ -22,7 +22,8 @@ export const memberReasons = {
   InvalidSettings: {
     resolution: "RefusedEdit",
     meaning:
-      "The operator or a member has found a mistake in the edited [settings of a data structure](changing-a-cluster.md#settings-that-change-in-place). No member has the edit.",
+      "The operator or a member has found a mistake in the edited " +
+      "[settings of a data structure](changing-a-cluster.md#settings-that-change-in-place). No member has the edit.",
     advice:
       "Correct or revert the edit. Until then, the members start with their earlier settings, and other changes of the pods wait.",
   },
