@@ -3,7 +3,7 @@ export const secretProblems = ["Missing", "Unreadable", "Untrusted", "Expired", 
 export type SecretProblem = (typeof secretProblems)[number];
 
 /** Who gets in without TLS from and to 127.0.0.1. `Everyone`: a proxy forwards the pod's traffic there. The metric counts from 0. */
-export const loopbackCallers = ["Nobody", "Local", "Everyone"] as const;
+export const loopbackCallers = ["None", "Local", "Everyone"] as const;
 
 /** What a member with TLS reports in its metrics (src/tls/jettls/member/TlsMetrics.java). */
 export interface TlsReport {

@@ -105,7 +105,7 @@ function createMemory(stable: ClusterMemory["stable"]): ClusterMemory {
 }
 
 /**
- * Whether two equal lists of members prove that nothing changed while nobody listed them. A member gets a new UUID when
+ * Whether two equal lists of members prove that nothing changed between them. A member gets a new UUID when
  * it restarts or merges after a split, but one that restarts from its own volume keeps the old one.
  */
 function showsUnseenChanges({ caches }: JobControllerDependencies, clusterKey: string): boolean {

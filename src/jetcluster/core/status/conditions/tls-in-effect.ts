@@ -122,7 +122,7 @@ function requiredNotes({ cluster, pods }: ClusterContext, { reports }: TlsFacts)
   if (isTlsByDefault(cluster.spec))
     notes.push("To give a client one, set spec.tls.mode to Required and name the client in spec.tls.clients.");
   // A member cannot tell a sidecar that listens on a port of its own from a port-forward.
-  if (pods.some(({ name, hasSidecar }) => hasSidecar && reports.get(name)?.loopback !== "Nobody"))
+  if (pods.some(({ name, hasSidecar }) => hasSidecar && reports.get(name)?.loopback !== "None"))
     notes.push("The members' sidecars need none on 127.0.0.1, and neither does a caller that they forward there.");
   if ([...reports.values()].some(({ hasRefusedPlainText }) => hasRefusedPlainText))
     notes.push(

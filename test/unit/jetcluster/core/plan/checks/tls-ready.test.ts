@@ -84,7 +84,7 @@ test.each<[Partial<TlsCase>, string, string]>([
 test.each<[Partial<TlsCase>, string, boolean]>([
   [{}, "127.0.0.1", false],
   [{ pod: { 0: { hasSidecar: true } } }, "127.0.0.1", true],
-  [{ pod: { 0: { hasSidecar: true } }, report: { 0: { loopback: "Nobody" } } }, "127.0.0.1", false],
+  [{ pod: { 0: { hasSidecar: true } }, report: { 0: { loopback: "None" } } }, "127.0.0.1", false],
   [{ report: { 0: { refusals: 1 } } }, "jetoperator.tls.member", false],
   [{ report: { 0: { hasRefusedPlainText: true } } }, "jetoperator.tls.member=jet://shop/orders/member", true],
 ])("with %j, TlsInEffect mentions %s: %s", (scenario, text, isMentioned) => {
