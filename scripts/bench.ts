@@ -37,7 +37,7 @@ import { abortOnTerminationSignal, StageFailed } from "./stages.ts";
  * - `npm run bench -- promotion`
  * - `npm run bench -- results [--rounds=…]`
  * - `npm run bench -- save [--against=COMMIT] [--rounds=…] [--workloads=1000x100,1000x100+ttl] [--members=…] [--cpus=…]
- * [--thread-percent=…] [--volume-megabytes=…]`
+ * [--maps=0,1000] [--thread-percent=…] [--volume-megabytes=…]`
  * - `npm run bench -- scale [--clusters=…] [--jobs=…] [--against=COMMIT] [--memory=MiB] [--rest=SECONDS] [--json=FILE]
  * [--tls=Disabled] [--short] [--profile=DIRECTORY]`
  * - `npm run bench -- status [--against=COMMIT] [--rounds=…]`

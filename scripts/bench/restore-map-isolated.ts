@@ -4,14 +4,13 @@ import { randomBytes } from "node:crypto";
 import { mkdtempSync } from "node:fs";
 import { join } from "node:path";
 import process from "node:process";
-import { streamCounts } from "../../src/archive/job/concurrency-limits.ts";
 import { run } from "../../test/cluster/run.ts";
 import { clusterName } from "../../test/integration/engine/members.ts";
 import { membersAt, runArchiveJob } from "./archive-job.ts";
 import { network, startBenchCluster } from "./bench-cluster.ts";
 import { entryBytes } from "./entries.ts";
 import type { RestoreMapTask } from "./restore-map.ts";
-import { readContent, requireContent } from "./save-workload.ts";
+import { fill, readContent } from "./save-workload.ts";
 
 const task = JSON.parse(process.argv[2] ?? "") as RestoreMapTask;
 const valueBytes = 1_000;
@@ -21,12 +20,17 @@ await run(["ip", "address", "add", `${network}.1/24`, "dev", "lo"]);
 await using cluster = await startBenchCluster(1);
 
 console.log(
-  `One member, values of ${valueBytes} B, with --replace.\n\n| MB in the map | peak memory, MB | s |\n|---|---|---|`,
+  `One member, values of ${valueBytes} B, with --replace.\n\n| MB in the map | entries | peak memory, MB | s |\n|---|---|---|---|`,
 );
-for (const megabytes of task.megabytes) {
-  const end = Math.round((1e6 * megabytes) / entryBytes({ valueBytes }));
-  await cluster.plainClient({ kind: "write", by: "raw", streams: streamCounts.restore, valueBytes, first: 0, end });
-  const content = await readContent(cluster.hosts);
+for (const megabytes of task.megabytes)
+  for (const kind of ["permanent", "expiring"] as const) await measure(megabytes, kind);
+
+async function measure(megabytes: number, kind: "permanent" | "expiring"): Promise<void> {
+  const entries = Math.round((1e6 * megabytes) / entryBytes({ valueBytes }));
+  const workload = { entries, valueBytes, expires: kind === "expiring", filledAt: Date.now() };
+  await cluster.clear();
+  await fill(cluster.hosts, workload);
+  const content = await readContent(cluster.hosts, workload);
   const paths = { program: task.directory, volume: mkdtempSync(join(task.directory, "volume-")) };
   const nonce = randomBytes(8).toString("hex");
   const common = { nonce, clusterName, members: membersAt(cluster.hosts) };
@@ -45,9 +49,9 @@ for (const megabytes of task.megabytes) {
     await cluster.rest();
     const startedAt = performance.now();
     const { peakBytes } = await runArchiveJob(restore, paths);
-    console.log(
-      `| ${megabytes} | ${Math.round(peakBytes / 1e6)} | ${((performance.now() - startedAt) / 1_000).toFixed(1)} |`,
-    );
-    await requireContent(cluster.hosts, content);
+    const seconds = ((performance.now() - startedAt) / 1_000).toFixed(1);
+    console.log(`| ${megabytes} | ${kind} | ${Math.round(peakBytes / 1e6)} | ${seconds} |`);
+    if ((await readContent(cluster.hosts, workload)) !== content)
+      throw new Error("the restored map differs from the saved one");
   }
 }

@@ -10,14 +10,17 @@ import { network, startBenchCluster } from "./bench-cluster.ts";
 import { evictFromPageCache, readPlainFile, writePlainFile } from "./plain-file.ts";
 import type { SaveBenchmark } from "./save.ts";
 import { type Filled, fill, readContent, type Workload } from "./save-workload.ts";
+import { checkAndRemoveSmallMaps, fillSmallMaps } from "./small-maps.ts";
 
 const settings = JSON.parse(process.argv[2] ?? "") as SaveBenchmark;
 const { directory, against, rounds, workloads, members, cpus, threadPercent, volumeMegabytes } = settings;
 const sides = ["earlier", "current"] as const;
 type Side = (typeof sides)[number];
-const compared = ["save", "restore", "both", "saveCpu", "restoreCpu", "peakMegabytes"] as const;
+const compared = ["save", "restore", "both", "saveCpu", "restoreCpu", "peakMegabytes", "heapMegabytes"] as const;
 type Measurement = (typeof compared)[number] | "plain" | "readPercent";
 type Round = Record<Measurement, number> & { readonly limits: string };
+
+type SmallMaps = { readonly maps: number };
 
 const cpuController = "/sys/fs/cgroup/cpu";
 if (threadPercent !== undefined && !existsSync(join(cpuController, "cpu.cfs_quota_us")))
@@ -37,11 +40,17 @@ process.on("exit", () => {
 
 const targetNetwork = "10.78.0";
 for (const each of [network, targetNetwork]) await run(["ip", "address", "add", `${each}.1/24`, "dev", "lo"]);
-const heap = members === 1 ? "4g" : "1g";
+const heapMebibytes = members === 1 ? 4_096 : 1_024;
+const heap = `${heapMebibytes}m`;
 await using source = await startBenchCluster(members, [], network, heap);
 await using target = await startBenchCluster(members, [], targetNetwork, heap);
 
-async function measure(side: Side, workload: Filled, content: number, purpose: "WarmUp" | "Measure"): Promise<Round> {
+async function measure(
+  side: Side,
+  workload: Filled & SmallMaps,
+  content: number,
+  purpose: "WarmUp" | "Measure",
+): Promise<Round> {
   await target.clear();
   await Promise.all([source.rest(), target.rest()]);
   const volume = mkdtempSync(join(directory, "volume-"));
@@ -61,8 +70,10 @@ async function measure(side: Side, workload: Filled, content: number, purpose: "
     { ...task, kind: "restore", members: membersAt(target.hosts), generation, digest },
     paths,
   );
+  const heapShare = Number(await target.command("liveHeapShare"));
   if ((await readContent(target.hosts, workload)) !== content)
     throw new Error(`the ${side} program restored other content`);
+  await checkAndRemoveSmallMaps(target.hosts, workload.maps);
   const file = join(paths.volume, "plain");
   const onDisk = (await writePlainFile(file, saved.bytes)) + (await readPlainFile(file));
   const plain = Math.max(onDisk, (2_000 * saved.storedBytes) / (imitation.volumeBytesPerSecond ?? Infinity));
@@ -74,13 +85,14 @@ async function measure(side: Side, workload: Filled, content: number, purpose: "
     restoreCpu: restored.cpuMillis,
     saveCpu: saved.cpuMillis,
     peakMegabytes: Math.max(saved.peakBytes, restored.peakBytes) / 1e6,
+    heapMegabytes: (heapShare * heapMebibytes * 2 ** 20) / 1e6,
     readPercent: purpose === "Measure" ? (100 * Number(readFileSync(imitation.report, "utf8"))) / saved.storedBytes : 0,
     plain,
     limits: `${saved.lanes}: ${[saved, restored].map(({ limitedBy }) => limitedBy?.split(":")[0]).join(", ")}`,
   };
 }
 
-async function compare(requested: Workload): Promise<void> {
+async function compare(requested: Workload & SmallMaps): Promise<void> {
   await source.clear();
   const workload = { ...requested, filledAt: Date.now() };
   await fill(source.hosts, workload);
@@ -104,15 +116,28 @@ async function compare(requested: Workload): Promise<void> {
   });
   const name = `${workload.entries} × ${workload.valueBytes} B${workload.expires ? ", expiring" : ""}`;
   const own = [median("current", "readPercent") / 100, median("current", "plain"), results.current.at(-1)?.limits];
-  console.log(`| ${[name, ...cells, ...own].join(" | ")} |`);
+  console.log(`| ${[name, workload.maps, ...cells, ...own].join(" | ")} |`);
 }
 
 console.log(
   `This checkout / ${against}, in milliseconds. Clusters of ${members} with this checkout's agent, medians of ${rounds} rounds.\n`,
 );
 const columns = [
-  ...["Entries", "Save", "Restore", "Both", "The pod's CPU time in the save", "In the restore", "Peak memory, MB"],
+  ...[
+    "Entries",
+    "Small maps",
+    "Save",
+    "Restore",
+    "Both",
+    "The pod's CPU time in the save",
+    "In the restore",
+    "Peak memory, MB",
+  ],
+  "A member's live heap after the restore, MB",
   ...["Bytes that the restore reads for each stored one", "Writing and reading a plain file", "Lanes and limits"],
 ];
 console.log(`| ${columns.join(" | ")} |\n|${"---|".repeat(columns.length)}`);
-for (const workload of workloads) await compare(workload);
+for (const maps of settings.maps) {
+  await fillSmallMaps(source.hosts, maps);
+  for (const workload of workloads) await compare({ ...workload, maps });
+}

@@ -39,7 +39,7 @@ const hourMillis = 3_600_000;
 /** Lifetimes differ by whole hours, so an entry with another one's lifetime stands out. */
 const lifetimeOf = (key: Buffer) => hourMillis * (2 + (key.readUInt32BE(key.length - 4) % 50));
 
-async function withMaps<T>(hosts: readonly string[], use: (maps: ClusterMaps) => Promise<T>): Promise<T> {
+export async function withMaps<T>(hosts: readonly string[], use: (maps: ClusterMaps) => Promise<T>): Promise<T> {
   const members = hosts.map((host) => ({ host, port: 5701 }));
   const maps = await openClusterMaps({ clusterName, members, signal: new AbortController().signal });
   return use(maps).finally(() => maps.close());

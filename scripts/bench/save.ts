@@ -21,6 +21,8 @@ export interface SaveBenchmark {
   readonly earlierNode?: string;
   readonly rounds: number;
   readonly workloads: readonly Workload[];
+  /** Each workload is measured beside each of these numbers of small maps, which are in ascending order. */
+  readonly maps: readonly number[];
   /** The size of both clusters. */
   readonly members: number;
   /** These imitate another machine (imitated-pod.ts). */
@@ -41,6 +43,7 @@ export async function benchSave(argv: readonly string[], signal: AbortSignal): P
       rounds: { type: "string", default: "3" },
       workloads: { type: "string", default: "1000000x100,3000x100000,1000000x100+ttl" },
       members: { type: "string", default: "1" },
+      maps: { type: "string", default: "0" },
       cpus: { type: "string" },
       "thread-percent": { type: "string" },
       "volume-megabytes": { type: "string" },
@@ -50,6 +53,10 @@ export async function benchSave(argv: readonly string[], signal: AbortSignal): P
     values[name] === undefined ? undefined : parsePositiveInteger(name, values[name]);
   const task: SaveBenchmark = {
     members: parsePositiveInteger("members", values.members),
+    maps: values.maps
+      .split(",")
+      .map((count) => (count === "0" ? 0 : parsePositiveInteger("maps", count)))
+      .toSorted((a, b) => a - b),
     cpus: optional("cpus"),
     threadPercent: optional("thread-percent"),
     volumeMegabytes: optional("volume-megabytes"),

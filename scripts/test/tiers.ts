@@ -93,6 +93,7 @@ export const fullOnlyFiles = [
   ...paths("integration", [
     "archive/archive-job", // lifecycle/main-story
     "archive/copy-snapshot", // jobs/rollouts
+    "archive/many-structures", // archive/maps and archive/structures
     "archive/rare-expiry", // archive/structures
     "archive/running-cluster", // backup/automatic-restore
     "archive/settings.property", // archive/run-time-config

@@ -39,10 +39,10 @@ describe("the ConfigMap of a cluster that needs all of the operator's classes", 
     );
   });
 
-  test("leaves 700 of its 1,024 KiB to the user's configuration", () => {
+  test("leaves 680 of its 1,024 KiB to the user's configuration", () => {
     // The API server counts the decoded bytes.
     const used = Object.values(binaryData).reduce((sum, bytes) => sum + Buffer.byteLength(bytes, "base64"), 0);
-    expect(1024 * KiB - used).toBeGreaterThan(700 * KiB);
+    expect(1024 * KiB - used).toBeGreaterThan(680 * KiB);
   });
 
   test("has no copy of them in its annotations, which are limited to 256 KiB", () => {

@@ -6,6 +6,8 @@ export type Task = (signal: AbortSignal) => Promise<void>;
  * error is thrown only after all tasks have ended, so none keeps running in the background.
  */
 export async function inParallel(tasks: readonly Task[], streams: number, signal: AbortSignal): Promise<void> {
+  // A single task needs no signal of its own, which adds up over thousands of small maps.
+  if (tasks.length === 1 && !signal.aborted) return await tasks[0]?.(signal);
   const failed = new AbortController();
   const stop = AbortSignal.any([signal, failed.signal]);
   const remainingTasks = tasks.values();

@@ -79,9 +79,8 @@ function omittedConfig({ section, name }: StructureConfig): OmittedItem {
  */
 export async function restoreConfigs(maps: ClusterMaps, { configs }: RunTimeConfig): Promise<void> {
   const present = new Set((await maps.configs()).map(({ section, name }) => `${section} ${name}`));
-  for (const config of configs.filter(isRestorable)) {
-    if (!present.has(`${config.section} ${config.name}`)) await maps.addConfig(config);
-  }
+  const missing = configs.filter(isRestorable).filter(({ section, name }) => !present.has(`${section} ${name}`));
+  await mapInBatches(missing, (config) => maps.addConfig(config));
 }
 
 /**

@@ -1,3 +1,5 @@
+import { TimeLeft, type Totals } from "./time-left.ts";
+
 /** The progress of a copy. */
 export interface Progress {
   /** The current step, such as `copying` or `verifying`. */
@@ -7,7 +9,7 @@ export interface Progress {
   /** The total size of the keys and values processed so far. */
   readonly bytes: number;
   readonly bytesPerSecond: number;
-  /** An estimate based on the entry count. Undefined until the first entry has been processed. */
+  /** An estimate. Undefined until the first entry has been processed. */
   readonly millisLeft: number | undefined;
 }
 
@@ -16,21 +18,24 @@ export type OnProgress = (progress: Progress) => void;
 const reportIntervalMillis = 1_000;
 
 /**
- * Counts the entries and bytes of one step. It reports progress at the start, at most once a second after that, and at
+ * Counts the entries, bytes and structures of one step. It reports progress at the start, at most once a second after that, and at
  * the end.
  */
 export class ProgressMeter {
   readonly #step: string;
   readonly #entriesTotal: number;
+  readonly #timeLeft: TimeLeft;
   readonly #onProgress: OnProgress;
   readonly #startedAt = performance.now();
   #reportedAt = performance.now();
   #entries = 0;
   #bytes = 0;
+  #structures = 0;
 
-  constructor(step: string, entriesTotal: number, onProgress: OnProgress) {
+  constructor(step: string, totals: Totals, onProgress: OnProgress) {
     this.#step = step;
-    this.#entriesTotal = entriesTotal;
+    this.#entriesTotal = totals.entries;
+    this.#timeLeft = new TimeLeft(totals);
     this.#onProgress = onProgress;
     this.#report();
   }
@@ -39,6 +44,11 @@ export class ProgressMeter {
     this.#entries += entries;
     this.#bytes += bytes;
     if (performance.now() - this.#reportedAt >= reportIntervalMillis) this.#report();
+  }
+
+  endStructure(): void {
+    this.#structures += 1;
+    this.add({ entries: 0, bytes: 0 });
   }
 
   get entries(): number {
@@ -53,14 +63,14 @@ export class ProgressMeter {
     const now = performance.now();
     this.#reportedAt = now;
     const millis = now - this.#startedAt;
-    const entriesLeft = Math.max(0, this.#entriesTotal - this.#entries);
+    const done = { entries: this.#entries, bytes: this.#bytes, structures: this.#structures };
     this.#onProgress({
       step: this.#step,
       entries: this.#entries,
       entriesTotal: Math.max(this.#entriesTotal, this.#entries),
       bytes: this.#bytes,
       bytesPerSecond: millis === 0 ? 0 : Math.round((1_000 * this.#bytes) / millis),
-      millisLeft: this.#entries === 0 ? undefined : Math.round((millis * entriesLeft) / this.#entries),
+      millisLeft: this.#timeLeft.estimate(done, millis),
     });
   }
 }

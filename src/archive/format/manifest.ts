@@ -179,6 +179,10 @@ export function archivedCollections({
   return [...maps, ...structures];
 }
 
+export function archivedFiles(manifest: Pick<Manifest, "maps" | "structures">): ArchivedFile[] {
+  return archivedCollections(manifest).flatMap(({ files }) => files);
+}
+
 /** Returns the total size of the generation's data files on the volume. */
 export function totalStoredBytes(content: Manifest): number {
   return archivedCollections(content)

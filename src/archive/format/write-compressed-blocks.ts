@@ -230,6 +230,7 @@ class OpenBlockFile implements BlockFile {
   async #close(): Promise<void> {
     if (this.#closed) return;
     this.#closed = true;
+    releaseMemory(this.block);
     await this.#handle.close();
   }
 }

@@ -37,10 +37,7 @@ export function importedMap(
       if ((await maps.size(name)) <= present) return [];
       throw refusal(`has ${size} entries, of which some differ from the copy's`, "stop its writers and clear it");
     },
-    async write(maps, options) {
-      if (present < saved.entries) await writeMap(maps, saved, { target: name }, options);
-      return [];
-    },
+    write: async (maps, options) => (present < saved.entries ? writeMap(maps, saved, { target: name }, options) : []),
   };
 }
 

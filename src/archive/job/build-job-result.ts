@@ -109,6 +109,6 @@ export function shortList(items: readonly string[], bytes = 600): string[] {
 }
 
 /** Sums a count over all maps and data structures. */
-export function manifestTotal(manifest: Manifest, count: "entries" | "bytes"): number {
+function manifestTotal(manifest: Manifest, count: "entries" | "bytes"): number {
   return archivedCollections(manifest).reduce((all, each) => all + each[count], 0);
 }

@@ -4,7 +4,8 @@ import { chosenMark } from "../../copies/catalog.ts";
 import { choose } from "../../copies/choose.ts";
 import { ProgressMeter } from "../cluster/progress-meter.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
-import type { Manifest } from "../format/manifest.ts";
+import { totalsOf } from "../cluster/time-left.ts";
+import { archivedFiles, type Manifest } from "../format/manifest.ts";
 import { describeCopy } from "../object-storage/describe-copies.ts";
 import { type Restored, restoreCluster } from "../restore/restore.ts";
 import { markGeneration } from "../volume/generation-directories.ts";
@@ -12,14 +13,7 @@ import { openGeneration, openManifest } from "../volume/verified-generations.ts"
 import { listVolume } from "../volume/volume-catalog.ts";
 import { countLanes } from "../worker/count-lanes.ts";
 import { startLanes } from "../worker/lane-threads.ts";
-import {
-  type ArchiveJobResult,
-  buildJobResult,
-  manifestTotal,
-  shortList,
-  truncateToBytes,
-  withLimit,
-} from "./build-job-result.ts";
+import { type ArchiveJobResult, buildJobResult, shortList, truncateToBytes, withLimit } from "./build-job-result.ts";
 import { streamCounts } from "./concurrency-limits.ts";
 import type { TaskContext } from "./save-task.ts";
 
@@ -70,9 +64,10 @@ function openCopy(open: typeof openGeneration, task: Task<"check" | "restore">, 
   return open(task, nameOf(task), {
     signal,
     onFound: (manifest) => {
-      meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
+      meter = new ProgressMeter("reading back", totalsOf(archivedFiles(manifest)), health.progress);
     },
     onBlock: (counts) => meter?.add(counts),
+    onFile: () => meter?.endStructure(),
   });
 }
 

@@ -6,8 +6,9 @@ import { type ClusterAccess, openCluster } from "../cluster/connection.ts";
 import { type AddedIndexes, addedIndexes } from "../cluster/copy-runtime-config.ts";
 import { ProgressMeter } from "../cluster/progress-meter.ts";
 import { excludedByUser } from "../cluster/select-archive-contents.ts";
+import { totalsOf } from "../cluster/time-left.ts";
 import { keyForNewCopy } from "../encryption/admit-copy.ts";
-import type { Manifest } from "../format/manifest.ts";
+import { archivedFiles, type Manifest } from "../format/manifest.ts";
 import type { NamedKey } from "../format/seal-manifest.ts";
 import { type CopyRequest, copyCluster } from "../save/copy-quiesced-cluster.ts";
 import {
@@ -24,7 +25,7 @@ import { writeVerifiedGeneration } from "../volume/verified-generations.ts";
 import { listVolume } from "../volume/volume-catalog.ts";
 import { countLanes } from "../worker/count-lanes.ts";
 import { type StartedLanes, startLanes } from "../worker/lane-threads.ts";
-import { type ArchiveJobResult, buildJobResult, manifestTotal, shortList, withLimit } from "./build-job-result.ts";
+import { type ArchiveJobResult, buildJobResult, shortList, withLimit } from "./build-job-result.ts";
 import { saveStreams } from "./concurrency-limits.ts";
 import type { JobHealthServer } from "./health-server.ts";
 import { dropOversizedJournals, timeForJournals } from "./journal-limits.ts";
@@ -110,11 +111,12 @@ export async function copyAndVerify(
       async copy(generation) {
         for (const mark of marksOf(task)) await markGeneration(generation, mark);
         const manifest = withJobsOnHoldRunning(await copy(request, generation), task);
-        meter = new ProgressMeter("reading back", manifestTotal(manifest, "entries"), health.progress);
+        meter = new ProgressMeter("reading back", totalsOf(archivedFiles(manifest)), health.progress);
         const savedAt = dateOfNewCopy(await listVolume(policy.volume), Date.parse(manifest.createdAt), task.notedAt);
         return { ...manifest, createdAt: new Date(savedAt).toISOString() };
       },
       onBlock: (counts) => meter?.add(counts),
+      onFile: () => meter?.endStructure(),
     },
   );
   meter?.end();

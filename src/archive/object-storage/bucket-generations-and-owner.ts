@@ -5,6 +5,7 @@
 
 import type { StorageLocation } from "../../api/archive/storage-location.ts";
 import { inParallel } from "../async/parallel.ts";
+import { sideBySide } from "../async/side-by-side.ts";
 import { ArchiveError } from "../format/errors.ts";
 import { archivedCollections, type Manifest } from "../format/manifest.ts";
 import {
@@ -185,7 +186,8 @@ export function findMissingObject(
 export async function removeStored(storage: Storage, generation: StoredGeneration, signal: AbortSignal): Promise<void> {
   const manifest = objectKey(storage, generation, manifestName);
   await storage.bucket.remove(manifest, signal);
-  for (const { key } of generation.objects) if (key !== manifest) await storage.bucket.remove(key, signal);
+  const others = generation.objects.filter(({ key }) => key !== manifest);
+  await sideBySide(others, { shareOf: () => 0, run: ({ key }, stop) => storage.bucket.remove(key, stop) }, signal);
 }
 
 async function readStoredContent(

@@ -1,8 +1,7 @@
 import { createHash } from "node:crypto";
 import { join } from "node:path";
-import { inParallel } from "../async/parallel.ts";
 import { ArchiveError } from "../format/errors.ts";
-import { archivedCollections } from "../format/manifest.ts";
+import { type ArchivedFile, archivedFiles } from "../format/manifest.ts";
 import type { FileTotals } from "../format/map-file-binary-layout.ts";
 import { encodeFooter } from "../format/map-file-binary-layout.ts";
 import {
@@ -23,7 +22,7 @@ import {
   type StoredGeneration,
 } from "./bucket-generations-and-owner.ts";
 import { downloadFile } from "./download-file.ts";
-import { concurrentTransfers } from "./upload.ts";
+import { transferFiles } from "./transfer-files.ts";
 
 /**
  * Downloads a generation to a volume under its original number and nonce, and verifies it there. An existing copy is
@@ -67,12 +66,11 @@ async function isIntact(copy: FoundGeneration, { manifest, digest }: ReadManifes
 }
 
 function downloadFiles(storage: Storage, generation: Generation, { manifest }: ReadManifest, signal: AbortSignal) {
-  const files = archivedCollections(manifest).flatMap((each) => each.files);
-  const tasks = files.map(({ path, storedBytes }) => (stop: AbortSignal) => {
+  const get = ({ path, storedBytes }: ArchivedFile, stop: AbortSignal) => {
     const key = objectKey(storage, generation, path);
     return downloadFile(storage.bucket, key, join(generation.directory, path), storedBytes, stop);
-  });
-  return inParallel(tasks, concurrentTransfers, signal);
+  };
+  return transferFiles(archivedFiles(manifest), get, signal);
 }
 
 /**
@@ -87,13 +85,12 @@ export async function verifyInBucket(
   const { bucket, prefix } = storage;
   if (stored?.content.kind !== "complete")
     throw new ArchiveError(bucket.objectUrl(prefix), "has no complete copy of this backup");
-  const files = archivedCollections(stored.content.manifest).flatMap((each) => each.files);
-  const tasks = files.map(({ path, ...totals }) => async (stop: AbortSignal) => {
+  const verify = async ({ path, ...totals }: ArchivedFile, stop: AbortSignal) => {
     const key = objectKey(storage, stored, path);
     if (!(await matchesTotals(bucket.read(key, stop), totals)))
       throw new ArchiveError(bucket.objectUrl(key), "does not have the digest recorded in the manifest");
-  });
-  await inParallel(tasks, concurrentTransfers, signal);
+  };
+  await transferFiles(archivedFiles(stored.content.manifest), verify, signal);
 }
 
 /** The digest covers everything before the footer. */

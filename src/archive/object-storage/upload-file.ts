@@ -3,9 +3,8 @@ import { type FileHandle, open } from "node:fs/promises";
 import { ArchiveError, ioError } from "../format/errors.ts";
 import { encodeFooter, type FileTotals } from "../format/map-file-binary-layout.ts";
 import type { Bucket } from "./bucket.ts";
+import { defaultPartBytes } from "./transfer-files.ts";
 
-/** One part is held in memory for each file that is being uploaded. */
-const defaultPartBytes = 8 * 1024 * 1024;
 /** The S3 limit on the number of parts of one object. */
 const maxParts = 10_000;
 

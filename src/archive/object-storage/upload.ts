@@ -1,10 +1,9 @@
 import { join } from "node:path";
 import { reviewUpload, type Uploader } from "../../copies/mark-uploads.ts";
 import { abandonedAfterMillis, prune, type Retention } from "../../copies/prune.ts";
-import { inParallel } from "../async/parallel.ts";
 import { requireEncryptedUpload } from "../encryption/admit-copy.ts";
 import { ArchiveError } from "../format/errors.ts";
-import { archivedCollections, manifestDigest } from "../format/manifest.ts";
+import { type ArchivedFile, archivedFiles, manifestDigest } from "../format/manifest.ts";
 import {
   type FoundGeneration,
   generationDirectory,
@@ -26,10 +25,8 @@ import {
 import { type MarkTexts, writeMarks } from "./latest/mark-objects.ts";
 import { type BucketCopy, defaultMark, listBucketCopies, stopsOf } from "./latest/stops-and-marks.ts";
 import { isRefusal, StorageError } from "./storage-error.ts";
+import { transferFiles } from "./transfer-files.ts";
 import { uploadFile } from "./upload-file.ts";
-
-/** The number of files that are transferred concurrently. Each holds one part in memory. */
-export const concurrentTransfers = 4;
 
 export interface Uploaded extends ReadManifest {
   /** The reason why unfinished uploads could not be aborted. The archive is still valid. */
@@ -77,14 +74,12 @@ export async function upload(
   const present = new Map(
     (earlier?.content.kind === "interrupted" ? earlier.objects : []).map(({ key, bytes }) => [key, bytes]),
   );
-  const files = archivedCollections(manifest)
-    .flatMap((each) => each.files)
-    .filter(({ path, storedBytes }) => present.get(objectKey(folder, generation, path)) !== storedBytes);
-  const tasks = files.map((file) => (stop: AbortSignal) => {
-    const key = objectKey(folder, generation, file.path);
-    return uploadFile(storage.bucket, key, join(directory, file.path), file, stop);
-  });
-  await inParallel(tasks, concurrentTransfers, signal);
+  const files = archivedFiles(manifest).filter(
+    ({ path, storedBytes }) => present.get(objectKey(folder, generation, path)) !== storedBytes,
+  );
+  const put = (file: ArchivedFile, stop: AbortSignal) =>
+    uploadFile(storage.bucket, objectKey(folder, generation, file.path), join(directory, file.path), file, stop);
+  await transferFiles(files, put, signal);
   await requireAllUploaded(folder, generation, content, signal);
   const file = join(directory, manifestName);
   const text = await readText(file);

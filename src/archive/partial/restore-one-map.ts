@@ -5,10 +5,10 @@ import type { Task } from "../../api/archive/task.ts";
 import type { ClusterMaps } from "../../engine/maps/client.ts";
 import { createConfigLookup } from "../../hazelcast/data-structure-config.ts";
 import { decodeExpiring } from "../format/expiring-entry-encoding.ts";
-import type { Manifest } from "../format/manifest.ts";
+import type { ArchivedStructure, Manifest } from "../format/manifest.ts";
 import { readMapFile } from "../format/read-and-verify-map-file.ts";
 import { requireAllRestored, tryToRestore } from "../restore/detect-unrestorable-data.ts";
-import { loadExpiring } from "../restore/load-expiring-entries.ts";
+import { loadExpiring, loadExpiringInBatches } from "../restore/load-expiring-entries.ts";
 import { writeFiles } from "../restore/load-map.ts";
 import type { LoadOptions } from "../restore/load-options.ts";
 import { findByName, listMaps } from "./list-contents.ts";
@@ -25,10 +25,11 @@ export function mapPart(manifest: Manifest, task: Task<"restore-one">): Restorab
     targetMap: target,
     check: (maps) => checkTarget(maps, task),
     async write(maps, options) {
-      await writeMap(maps, saved, task, options);
+      const warnings = await writeMap(maps, saved, task, options);
       const size = await maps.size(target);
-      if (size === saved.entries) return [];
+      if (size === saved.entries) return warnings;
       return [
+        ...warnings,
         `The map now has ${size} entries instead of ${saved.entries}, because of other writers, locks, expiry or eviction.`,
       ];
     },
@@ -41,10 +42,23 @@ export function collectionsOf({ permanent, expiring }: SavedMap): RestorablePart
 
 type Target = Pick<Task<"restore-one">, "target" | "replace">;
 
-/** @throws ArchiveRefusedError if the members reject the values */
-export async function writeMap(maps: ClusterMaps, saved: SavedMap, to: Target, options: LoadOptions): Promise<void> {
-  const rejection = await tryToRestore({ kind: "map", name: to.target }, () => writeEntries(maps, saved, to, options));
+/**
+ * @returns warnings for the user
+ * @throws ArchiveRefusedError if the members reject the values
+ */
+export async function writeMap(
+  maps: ClusterMaps,
+  saved: SavedMap,
+  to: Target,
+  options: LoadOptions,
+): Promise<string[]> {
+  let warnings: string[] = [];
+  const rejection = await tryToRestore({ kind: "map", name: to.target }, async () => {
+    await writePermanent(maps, saved, to, options);
+    if (saved.expiring) warnings = await writeExpiring(maps, saved.expiring, to, options);
+  });
   if (rejection) requireAllRestored([rejection]);
+  return warnings;
 }
 
 /** Members that do not reveal their configuration may have any of these. */
@@ -86,7 +100,7 @@ async function checkTarget(
   return hasStore ? ["Entries that exist only in the MapStore's database remain there."] : [];
 }
 
-async function writeEntries(maps: ClusterMaps, saved: SavedMap, { target, replace }: Target, options: LoadOptions) {
+async function writePermanent(maps: ClusterMaps, saved: SavedMap, { target, replace }: Target, options: LoadOptions) {
   await maps.createProxy(target);
   if (replace && (await maps.size(target)) > 0) {
     const { hasStore, deserializes } = await readFeatures(maps, target);
@@ -95,7 +109,17 @@ async function writeEntries(maps: ClusterMaps, saved: SavedMap, { target, replac
     await maps.empty(target, hasStore ? "Evict" : "Clear");
   }
   await writeFiles(maps, saved.permanent, options, { name: target });
-  if (saved.expiring) await loadExpiring(maps, saved.expiring, options, target);
+}
+
+/** Uses batches only if the agents confirm that nothing observes the map. */
+async function writeExpiring(maps: ClusterMaps, saved: ArchivedStructure, { target }: Target, options: LoadOptions) {
+  const isObserved = async () => (await maps.survey(target))?.isObserved;
+  const load = (await isObserved()) === false ? loadExpiringInBatches : loadExpiring;
+  const wasMerged = (await load(maps, saved, options, target)) === "Merged";
+  if (!wasMerged || !(await isObserved())) return [];
+  return [
+    `A listener or an interceptor was added to "${target}" during the restore, and may have seen merges instead of puts.`,
+  ];
 }
 
 /** Finds out whether the members can deserialize the values, while the map still has its entries. */

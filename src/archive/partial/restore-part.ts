@@ -8,6 +8,7 @@ import type { HeapClient } from "../../engine/metrics/heap-client.ts";
 import { isPlatform } from "../../engine/server-version.ts";
 import type { OpenCluster } from "../cluster/connection.ts";
 import { type OnProgress, ProgressMeter } from "../cluster/progress-meter.ts";
+import { totalsOf } from "../cluster/time-left.ts";
 import type { Manifest } from "../format/manifest.ts";
 import { streamCounts } from "../job/concurrency-limits.ts";
 import { requireHeapRoom } from "./check-heap-room.ts";
@@ -62,7 +63,11 @@ export async function writeParts(
     streams: streamCounts.restore,
     target: { members: view.members.length },
     signal: context.signal,
-    meter: new ProgressMeter("restoring", countEntries(parts), context.onProgress),
+    meter: new ProgressMeter(
+      "restoring",
+      { ...totalsOf(parts.flatMap(({ collections }) => collections)), structures: 0 },
+      context.onProgress,
+    ),
     renew: isPlatform(view.engineVersion) && !isPlatform(manifest.engine.version) ? withPlatformDates : undefined,
   };
   const warnings: string[] = [];

@@ -87,5 +87,6 @@ export async function loadSnapshots(
     };
     await loadMap(maps, map, options, { name: target, onEntries });
     if (summary) await registerExportedSnapshot(maps, name, summary);
+    options.meter.endStructure();
   }
 }

@@ -13,6 +13,7 @@ import { archivedJournal, decodeJournalParts, journalKind } from "../format/jour
 import type { ArchivedMap } from "../format/manifest.ts";
 import { readMapFile } from "../format/read-and-verify-map-file.ts";
 import type { LoadOptions } from "./load-options.ts";
+import { loadSideBySide, shareOf } from "./load-side-by-side.ts";
 
 /**
  * Call this after the maps are restored.
@@ -27,13 +28,20 @@ export async function loadJournals(maps: ClusterMaps, options: LoadOptions): Pro
   const lost = new Set(manifest.live ? leftOut(journalKind) : []);
   // A position belongs to a partition, and another count assigns the keys differently.
   const hasSamePartitions = manifest.cluster.partitionCount === maps.partitionCount;
-  for (const name of await mayHaveJournal(maps, [...restored, ...leftOut("map")])) {
-    const map = { service: mapService, name };
-    const archived = manifest.maps.find((each) => each.name === archivedJournal(name).name);
-    if (archived && hasSamePartitions && (await isAccepted(maps, () => load(maps, map, archived, options)))) continue;
+  const byName = new Map(manifest.maps.map((map) => [map.name, map]));
+  const names = await mayHaveJournal(maps, [...restored, ...leftOut("map")]);
+  const journals = names.map((name) => ({ name, archived: byName.get(archivedJournal(name).name) }));
+  const loads = journals.map(({ name, archived }) => ({
+    // The members' executor may have a short queue, so it gets no more tasks at once than from `restartEmpty`.
+    share: Math.max(1 / options.streams, shareOf(archived)),
+    run: async (own: LoadOptions) =>
+      archived && hasSamePartitions && isAccepted(maps, () => load(maps, { service: mapService, name }, archived, own)),
+  }));
+  const loaded = await loadSideBySide(loads, options);
+  for (const { name, archived } of journals.filter((_, index) => !loaded[index])) {
     if (archived && archived.entries > 0) lost.add(name);
     await isAccepted(maps, async () => {
-      const hasJournal = await restartEmpty(maps, map, options);
+      const hasJournal = await restartEmpty(maps, { service: mapService, name }, options);
       // The backups of earlier operators have no journals, and do not say so.
       if (hasJournal && !archived && manifest.live && restored.includes(name)) lost.add(name);
     });

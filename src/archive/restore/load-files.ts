@@ -43,7 +43,8 @@ export async function loadOnLanes(
       known: digests.find(path),
     };
   });
-  const runner = target.convert || saved.bytes > saved.entries * mostBytesPerEntry ? lanes.main : lanes;
+  const suitsLanes = saved.bytes >= leastBytesPerLane && saved.bytes <= saved.entries * mostBytesPerEntry;
+  const runner = suitsLanes && !target.convert ? lanes : lanes.main;
   const count = Math.min(runner.count, files.length, Math.ceil((saved.bytes + 1) / leastBytesPerLane));
   const shared = { ...target, expires: saved.kind === expiringKind, streams: Math.ceil(streams / count) };
   const written = { content: new ContentChecksum(), partitions: new Set<number>() };

@@ -2,13 +2,17 @@ import { recordToRestore } from "../../engine/jobs/job-config-and-record-codec.t
 import type { ClusterMaps, RawEntries } from "../../engine/maps/client.ts";
 import { createConfigLookup } from "../../hazelcast/data-structure-config.ts";
 import { inParallel } from "../async/parallel.ts";
+import { countMapEntries } from "../cluster/count-map-entries.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import { needsProxyOnRestore } from "../cluster/select-archive-contents.ts";
 import { ContentChecksum } from "../format/content-checksum.ts";
-import { type ArchivedMap, expiringKind } from "../format/manifest.ts";
+import type { ArchivedMap, ArchivedStructure } from "../format/manifest.ts";
 import { loadExpiringInBatches } from "./load-expiring-entries.ts";
 import { type FilesTarget, loadOnLanes, type Written } from "./load-files.ts";
 import type { LoadOptions } from "./load-options.ts";
+
+/** Only the user's maps have expiring entries. */
+export type MapToLoad = ArchivedMap & { readonly expiring?: ArchivedStructure | undefined };
 
 export interface LoadTarget {
   /** The name of the map to write to. */
@@ -25,22 +29,20 @@ export interface LoadTarget {
  */
 export async function loadMap(
   maps: ClusterMaps,
-  map: ArchivedMap,
+  map: MapToLoad,
   options: LoadOptions,
   target: LoadTarget = map,
 ): Promise<void> {
   const { name } = target;
   if (needsProxyOnRestore(name)) await maps.createProxy(name);
-  const expiring = options.generation.manifest.structures?.find(
-    (each) => each.kind === expiringKind && each.name === map.name,
-  );
+  const { expiring, kind } = map;
   const entries = map.entries + (expiring?.entries ?? 0);
   // The size of a map that was archived empty is not checked, because any entries that it has now come from a MapStore
   // that was configured after the save.
   if (entries === 0) return;
   const { content, partitions } = await writeFiles(maps, map, options, target);
   if (expiring) await loadExpiringInBatches(maps, expiring, options);
-  const found = await maps.size(name);
+  const found = await countMapEntries(maps, { name, kind });
   const hasExpectedSize = found === entries || (expiring && found < entries && found >= map.entries);
   const expectedMap = { ...map, name, entries };
   if (!hasExpectedSize && !(await isSizeDifferenceExpected(maps, expectedMap, found)))

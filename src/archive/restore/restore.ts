@@ -1,15 +1,16 @@
 import { hasMapStore, type MapStores } from "../../api/jetcluster/maps/detect-map-stores.ts";
 import { matchesAnyPattern } from "../../api/jetcluster/maps/match-name-patterns.ts";
 import { jobStampsMap } from "../../engine/deploy/job-stamps.ts";
-import { hasUnconvertibleDate, withPlatformDates } from "../../engine/maps/convert-4x-dates-to-5x.ts";
+import { withPlatformDates } from "../../engine/maps/convert-4x-dates-to-5x.ts";
 import { engineMinorVersion, isPlatform } from "../../engine/server-version.ts";
 import { isCatalogCompatible, sqlCatalog } from "../../hazelcast/sql-catalog-compatibility.ts";
 import { type ClusterAccess, type OpenCluster, openCluster } from "../cluster/connection.ts";
-import { type AddedIndexes, restoreConfigs, restoreIndexes } from "../cluster/copy-runtime-config.ts";
+import { restoreConfigs } from "../cluster/copy-runtime-config.ts";
 import { hasExternalStore } from "../cluster/has-external-store.ts";
 import { type OnProgress, ProgressMeter } from "../cluster/progress-meter.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import { executionRecordsMap, recordsMap } from "../cluster/select-archive-contents.ts";
+import { totalsOf } from "../cluster/time-left.ts";
 import {
   type ArchivedMap,
   type ArchivedStructure,
@@ -21,12 +22,13 @@ import {
 import type { VerifiedGeneration } from "../volume/verified-generations.ts";
 import type { Lanes } from "../worker/lanes.ts";
 import { requireNoJobs, requireOnlyArchivedJobs, waitForRestoredJobs } from "./check-target-cluster-jobs.ts";
-import { requireAllRestored, tryToRestore, type Unrestorable } from "./detect-unrestorable-data.ts";
+import { requireAllRestored } from "./detect-unrestorable-data.ts";
 import { loadSnapshots, snapshotsToExport, summarizeExportedSnapshots } from "./jobs-as-exported-snapshots.ts";
 import { loadJournals } from "./load-event-journals.ts";
 import { loadMap } from "./load-map.ts";
-import { loadStructure } from "./load-non-map-structure.ts";
 import type { LoadOptions } from "./load-options.ts";
+import { loadSideBySide, shareOf } from "./load-side-by-side.ts";
+import { loadUserData } from "./load-user-data.ts";
 
 const skippedCatalogName = `SQL catalog/${sqlCatalog}`;
 
@@ -94,9 +96,10 @@ export async function restoreInto(
   const exported = asSnapshots ? await snapshotsToExport(generation) : undefined;
   const data = dataToRestore(manifest, engineVersion, request);
   const loaded = [...data.maps, ...data.structures, ...(exported ?? []).map(({ map }) => map)];
-  const total = loaded.reduce((sum, { entries }) => sum + entries, 0);
+  // Expiring entries are restored with their map.
+  const totals = { ...totalsOf(loaded), structures: loaded.filter(({ kind }) => kind !== expiringKind).length };
   const renew = isPlatform(engineVersion) && !isPlatform(manifest.engine.version) ? withPlatformDates : undefined;
-  const meter = new ProgressMeter("restoring", total, onProgress);
+  const meter = new ProgressMeter("restoring", totals, onProgress);
   const target = { members: request.size ?? cluster.access.members.length, mostQuorum };
   const hasStore = (map: string) => hasMapStore(request.mapStores, map);
   const options = { generation, streams, lanes, target, renew, hasStore, signal, meter };
@@ -111,7 +114,7 @@ export async function restoreInto(
     );
   }
   // The user's data comes first because it is large, and no job needs to be checked while it is written.
-  const { failed, withoutIndexes, withOldDates } = await loadUserData(cluster, data, options);
+  const { failed, skipped: incomplete } = await loadUserData(cluster.maps, data, options);
   if (!request.skipsUnrestorable) requireAllRestored(failed);
   const lostJournals = await loadJournals(cluster.maps, options);
   await loadEngineMaps(cluster, data, options);
@@ -123,8 +126,7 @@ export async function restoreInto(
   options.meter.end();
   const skipped = [
     ...failed.map(({ kind, name }) => `${kind}/${name}`),
-    ...withoutIndexes.map((name) => `indexes/${name}`),
-    ...[...withOldDates].map((name) => `dates in keys/${name}`),
+    ...incomplete,
     ...lostJournals,
     ...(data.lacksCatalog ? [skippedCatalogName] : []),
   ];
@@ -203,55 +205,20 @@ async function rejectNewStores(
 async function loadRecords(cluster: OpenCluster, options: LoadOptions): Promise<void> {
   for (const name of [executionRecordsMap, recordsMap]) {
     const map = options.generation.manifest.maps.find((each) => each.name === name);
-    if (map) await loadMap(cluster.maps, map, options);
+    await loadMaps(cluster, map ? [map] : [], options);
   }
-}
-
-/** Restores the user's data structures and maps. If the members reject one of them, the rest are still restored. */
-async function loadUserData({ maps }: OpenCluster, data: RestoreData, options: LoadOptions) {
-  const indexes = Map.groupBy(options.generation.manifest.runTime?.indexes ?? [], ({ map }) => map);
-  const failed: (Unrestorable | undefined)[] = [];
-  for (const structure of data.structures) {
-    const { kind } = structure;
-    // Expiring entries are restored with their map.
-    if (kind === expiringKind) continue;
-    failed.push(await tryToRestore(structure, () => loadStructure(maps, { ...structure, kind }, options)));
-  }
-  const withoutIndexes: string[] = [];
-  const withOldDates = new Set<string>();
-  for (const map of data.maps.filter(({ kind }) => kind === "user")) {
-    const { name } = map;
-    const convert = options.renew;
-    const renew =
-      convert &&
-      ((key: Buffer) => {
-        if (hasUnconvertibleDate(key)) withOldDates.add(name);
-        return convert(key);
-      });
-    const load = (added: AddedIndexes) =>
-      tryToRestore({ kind: "map", name }, async () => {
-        await restoreIndexes(maps, name, added);
-        await loadMap(maps, map, { ...options, renew });
-      });
-    let rejection = await load(indexes.get(name) ?? []);
-    if (rejection && indexes.has(name)) {
-      // Retry without the archived indexes. The user cannot remove them by editing the spec, and an application can add
-      // them again later.
-      await maps.remove(name);
-      rejection = await load([]);
-      if (!rejection) withoutIndexes.push(name);
-    }
-    failed.push(rejection);
-  }
-  return { failed: failed.filter((each) => each !== undefined), withoutIndexes, withOldDates };
 }
 
 const engineMapOrder: readonly MapKind[] = ["resources", "snapshot", "results", "sql"];
 
 async function loadEngineMaps(cluster: OpenCluster, { maps }: RestoreData, options: LoadOptions): Promise<void> {
-  for (const kind of engineMapOrder) {
-    for (const map of maps.filter((each) => each.kind === kind)) await loadMap(cluster.maps, map, options);
-  }
+  const byKind = Map.groupBy(maps, ({ kind }) => kind);
+  for (const kind of engineMapOrder) await loadMaps(cluster, byKind.get(kind) ?? [], options);
+}
+
+async function loadMaps({ maps }: OpenCluster, chosen: readonly ArchivedMap[], options: LoadOptions): Promise<void> {
+  const loads = chosen.map((map) => ({ share: shareOf(map), run: (own: LoadOptions) => loadMap(maps, map, own) }));
+  await loadSideBySide(loads, options);
 }
 
 interface RestoreData {

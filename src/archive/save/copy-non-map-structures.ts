@@ -2,11 +2,14 @@ import type { ClusterStructures, NamedStructure } from "../../engine/maps/client
 import { ReadTooLargeError } from "../../engine/maps/read-structures/heap-room.ts";
 import { ReaderOvertakenError } from "../../engine/maps/read-structures/ringbuffer.ts";
 import { mapInBatches } from "../../engine/send-requests-in-batches.ts";
+import { createSemaphore } from "../../lib/semaphore.ts";
+import { inParallel } from "../async/parallel.ts";
 import { hasExternalStore } from "../cluster/has-external-store.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
 import type { OmittedItem } from "../cluster/select-archive-contents.ts";
 import type { ArchivedStructure } from "../format/manifest.ts";
 import { type CopyOptions, copyStream } from "./copy-batches-to-file.ts";
+import type { MapsOptions } from "./maps/copy-maps.ts";
 
 export type SizedStructure = NamedStructure & { readonly size: number };
 
@@ -38,23 +41,33 @@ const externalStoreReason =
   "its content is in a store outside of the cluster, and writing it back would write into the store";
 
 /**
- * Copies each data structure into its own file, preserving the order of its items.
+ * Copies each data structure into its own file, preserving the order of its items. Only one is read at a time, because its
+ * size in bytes is unknown, but the files of the others are created and synced meanwhile.
  * @param firstFile the number of the first file, which follows those of the maps
  * @throws EngineError, MalformedError, NoAnswerError, ArchiveError, ArchiveRefusedError
  */
 export async function copyStructures(
   structures: ClusterStructures,
   chosen: readonly SizedStructure[],
-  { firstFile, ...options }: CopyOptions & { readonly firstFile: number },
+  { firstFile, streams, ...options }: CopyOptions & Pick<MapsOptions, "firstFile" | "streams" | "meter">,
 ): Promise<ArchivedStructure[]> {
   const archived: ArchivedStructure[] = [];
-  for (const [index, { kind, name }] of chosen.entries()) {
-    const path = `${String(firstFile + index).padStart(4, "0")}-0.entries`;
-    const file = await copyStream(structures.read({ kind, name }), { name, path }, options).catch((error: unknown) =>
-      Promise.reject(asRefusal({ kind, name }, error)),
-    );
-    archived.push({ kind, name, entries: file.entries, bytes: file.bytes, files: [file] });
+  const turns = createSemaphore(1);
+  async function* readInTurn(structure: NamedStructure, signal: AbortSignal) {
+    const endTurn = await turns.acquire(signal);
+    yield* structures.read(structure);
+    // After a failure the turn does not end, so that no other read starts before the abort reaches it.
+    endTurn();
   }
+  const tasks = chosen.map(({ kind, name }, index) => async (signal: AbortSignal) => {
+    const path = `${String(firstFile + index).padStart(4, "0")}-0.entries`;
+    const file = await copyStream(readInTurn({ kind, name }, signal), { name, path }, { ...options, signal }).catch(
+      (error: unknown) => Promise.reject(asRefusal({ kind, name }, error)),
+    );
+    archived[index] = { kind, name, entries: file.entries, bytes: file.bytes, files: [file] };
+    options.meter.endStructure();
+  });
+  await inParallel(tasks, streams, options.signal);
   return archived;
 }
 

@@ -5,6 +5,7 @@ import { mapInBatches } from "../../engine/send-requests-in-batches.ts";
 import { engineMinorVersion } from "../../engine/server-version.ts";
 import { type ClusterAccess, type OpenCluster, openCluster } from "../cluster/connection.ts";
 import { type AddedIndexes, saveRunTimeConfig } from "../cluster/copy-runtime-config.ts";
+import { countMapEntries } from "../cluster/count-map-entries.ts";
 import { decodeJobIds } from "../cluster/decode-job-records.ts";
 import { type OnProgress, ProgressMeter } from "../cluster/progress-meter.ts";
 import { ArchiveRefusedError } from "../cluster/refused-error.ts";
@@ -16,6 +17,7 @@ import {
   type SelectedMap,
   selectContents,
 } from "../cluster/select-archive-contents.ts";
+import { totalsOfSizes } from "../cluster/time-left.ts";
 import { type ArchivedMap, type ArchivedStructure, type Manifest, manifestVersion } from "../format/manifest.ts";
 import type { Generation } from "../volume/generation-directories.ts";
 import type { Lanes } from "../worker/lanes.ts";
@@ -193,7 +195,7 @@ export function checkClusterUnchanged(before: ClusterView, after: ClusterView): 
 }
 
 export function withMapSizes(maps: ClusterMaps, chosen: readonly SelectedMap[]): Promise<SizedMap[]> {
-  return mapInBatches(chosen, async (map) => ({ ...map, size: await maps.size(map.name) }));
+  return mapInBatches(chosen, async (map) => ({ ...map, size: await countMapEntries(maps, map) }));
 }
 
 interface Copied extends CopiedMaps {
@@ -214,8 +216,7 @@ async function copySelected(
   },
   { request, generation, dryRuns }: { request: SaveRequest; generation: Generation; dryRuns: ReadonlySet<JobId> },
 ): Promise<Copied> {
-  const total = [...chosen.maps, ...chosen.structures].reduce((sum, { size }) => sum + size, 0);
-  const meter = new ProgressMeter("copying", total, request.onProgress);
+  const meter = new ProgressMeter("copying", totalsOfSizes([...chosen.maps, ...chosen.structures]), request.onProgress);
   const jobIds = new Map([recordsMap, executionRecordsMap].map((name) => [name, new Set<JobId>()]));
   const { lanes, streams, signal } = request;
   const copier = new Copier(maps, { generation, lanes, streams, signal, meter });

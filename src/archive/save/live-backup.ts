@@ -23,6 +23,7 @@ import {
   type SelectedMap,
   selectContents,
 } from "../cluster/select-archive-contents.ts";
+import { type Totals, totalsOfSizes } from "../cluster/time-left.ts";
 import { type ArchivedMap, type ArchivedStructure, type Manifest, manifestVersion } from "../format/manifest.ts";
 import type { Generation } from "../volume/generation-directories.ts";
 import { copyJournals } from "./copy-event-journals.ts";
@@ -102,7 +103,7 @@ async function copyAll(
   const { lanes, streams, signal, choice, bytesPerSecond, snapshots: needed, times } = request;
   const listed = (await liveJobs(cluster)).filter(({ light }) => !light);
   const ids = listed.map(({ id }) => id);
-  const meter = new ProgressMeter("copying", await estimateEntryCount(maps, ids, choice), request.onProgress);
+  const meter = new ProgressMeter("copying", await estimateTotals(maps, ids, choice), request.onProgress);
   const throttle = bytesPerSecond === undefined ? {} : { throttle: createThrottle(bytesPerSecond) };
   const copier = new Copier(maps, { generation, lanes, streams, signal, meter, isRunning: true, ...throttle });
   // Copy the jobs first. Everything that a job wrote before its snapshot is then in the copied maps, and it repeats
@@ -218,14 +219,10 @@ function requireExpectedCluster({ clusterId: found }: ClusterView, { clusterId: 
 }
 
 /** Counts the entries for the progress estimate only. The number changes during the copy. */
-async function estimateEntryCount(
-  maps: ClusterMaps,
-  jobs: readonly JobId[],
-  choice: ContentSelection,
-): Promise<number> {
+async function estimateTotals(maps: ClusterMaps, jobs: readonly JobId[], choice: ContentSelection): Promise<Totals> {
   const contents = selectContents(await maps.objects(), jobs, choice);
   const { chosen } = await nonEmptyStructures(maps.structures, contents.structures);
-  return [...(await withMapSizes(maps, contents.maps)), ...chosen].reduce((sum, { size }) => sum + size, 0);
+  return totalsOfSizes([...(await withMapSizes(maps, contents.maps)), ...chosen]);
 }
 
 /** @param jobs the jobs that were submitted during the backup, by ID */

@@ -24,6 +24,8 @@ export interface VerifyOptions {
   readonly signal?: AbortSignal;
   /** Called for each block that was read. */
   readonly onBlock?: (counts: BlockCounts) => void;
+  /** Called after each file. */
+  readonly onFile?: () => void;
   /** Defaults to the current thread. */
   readonly lanes?: Lanes;
   /**
@@ -71,6 +73,7 @@ async function checkFiles(
     );
     const { entries, bytes, storedBytes } = totals;
     results[index] = { path, map, entries, bytes, storedBytes, error };
+    options.onFile?.();
   });
   await inParallel(checks, checksPerLane * (options.lanes?.count ?? 1), options.signal ?? new AbortController().signal);
   const known = new Set([manifestName, verifiedMarkerName, ...results.map(({ path }) => path)]);

@@ -25,6 +25,7 @@ import {
   mapSize,
 } from "../protocol/messages/maps.ts";
 import { destroyProxy, memberConfig } from "../protocol/messages/non-map-structures.ts";
+import { SpareConnections } from "../protocol/spare-connections.ts";
 import { isNotTrusted, readClusterMetadata } from "../read-cluster-state-and-version.ts";
 import type { ClusterState } from "../rest/client.ts";
 import { isPlatform, isVersionAtLeast } from "../server-version.ts";
@@ -42,6 +43,7 @@ import { type MemberHeap, readMemberHeaps } from "./read-member-heaps.ts";
 import { readStopReport, type StopReport } from "./read-stop-report.ts";
 import { createHeapCheck } from "./read-structures/heap-room.ts";
 import { createMapReader, type MapReader } from "./reader.ts";
+import { createMapSurvey, type MapSurvey } from "./survey-maps.ts";
 import { createMapWriter, type MapWriter } from "./writer.ts";
 
 export type { CompactSchema } from "../protocol/messages/compact-schemas.ts";
@@ -86,6 +88,11 @@ export interface ClusterMaps {
   /** Lists all distributed objects that any member knows, by kind and name. */
   objects(): Promise<readonly DistributedObject[]>;
   size(name: string): Promise<number>;
+  /**
+   * Far cheaper than `size` and `keys` for many small maps. Undefined if a member's agent cannot answer, while a
+   * partition migrates, and for a map with a store.
+   */
+  survey(name: string): Promise<MapSurvey | undefined>;
   /** Returns the serialized value of one entry, or undefined if there is none. */
   get(name: string, key: Buffer): Promise<Buffer | undefined>;
   delete(name: string, key: Buffer): Promise<void>;
@@ -175,16 +182,54 @@ async function openChannels(cluster: Cluster): Promise<Channels> {
   );
 }
 
-/** An event has an old and a new value, so it can exceed the limit of a response, which closes the connection. */
-async function* readJournalApart(cluster: Cluster, name: string): ReturnType<typeof readJournal> {
+type SeparateChannels = Channels & { close(): void };
+
+async function openSeparateChannels(cluster: Cluster): Promise<SeparateChannels> {
   const closing = new AbortController();
+  const close = () => closing.abort();
   try {
-    const channels = await openChannels({ ...cluster, signal: AbortSignal.any([cluster.signal, closing.signal]) });
-    const { partitionCount } = channels.any.peer;
-    yield* readJournal({ name, partitionCount, channelFor: channels.of }, cluster.limits.batchBytes);
-  } finally {
-    closing.abort();
+    return {
+      ...(await openChannels({ ...cluster, signal: AbortSignal.any([cluster.signal, closing.signal]) })),
+      close,
+    };
+  } catch (error) {
+    close();
+    throw error;
   }
+}
+
+/** An event has an old and a new value, so it can exceed the limit of a response, which closes the connection. */
+function journalsOnSeparateChannels(cluster: Cluster): (name: string) => ReturnType<typeof readJournal> {
+  const spare = new SpareConnections<SeparateChannels>();
+  return async function* (name) {
+    const channels = spare.take("all") ?? (await openSeparateChannels(cluster));
+    let isIntact = false;
+    try {
+      const { partitionCount } = channels.any.peer;
+      yield* readJournal({ name, partitionCount, channelFor: channels.of }, cluster.limits.batchBytes);
+      isIntact = true;
+    } finally {
+      if (isIntact) spare.keep("all", channels);
+      else channels.close();
+    }
+  };
+}
+
+/** The members' clock does not drift noticeably in this time, so many small maps share one request for it. */
+const maxClockAgeMillis = 1_000;
+
+/** Members that do not trust the caller's address do not report their time, so the local clock stands in. */
+function clusterClock(channel: Channel): () => Promise<number> {
+  let last: { readonly askedAt: number; readonly offset: Promise<number> } | undefined;
+  const readOffset = async () => {
+    const { time } = await channel.request(clusterMetadata).catch(ifNotTrusted({ time: Date.now() }));
+    return time - performance.now();
+  };
+  return async () => {
+    if (!last || performance.now() - last.askedAt > maxClockAgeMillis)
+      last = { askedAt: performance.now(), offset: readOffset() };
+    return Math.floor((await last.offset) + performance.now());
+  };
 }
 
 interface Cluster extends ClusterMapsOptions {
@@ -206,19 +251,16 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
   const { partitionCount } = channels.any.peer;
   const { batchBytes, requestBytes } = cluster.limits;
   const target = (name: string) => ({ name, partitionCount, channelFor: channels.of });
-  // Members that do not trust the caller's address do not report their time, so fall back to the local clock.
-  const now = () =>
-    channels.any.request(clusterMetadata).then(
-      ({ time }) => time,
-      (error) => (isNotTrusted(error) ? Date.now() : Promise.reject(error)),
-    );
+  const now = clusterClock(channels.any);
   const unmanaged = cluster.isUnmanaged ? channels.all : [];
   const withoutAgent = { keys: new Set(unmanaged), batches: new Set(unmanaged) };
-  let config: Promise<string> | undefined;
+  const readConfigs = async () =>
+    parseStructureConfigs(await channels.any.request(memberConfig).catch(ifNotTrusted("")));
+  let configs: Promise<readonly StructureConfig[]> | undefined;
   // A PASSIVE cluster rejects a request for a map's configuration, but returns the member's configuration.
-  const cachedMemberConfig = () => {
-    config ??= channels.any.request(memberConfig).catch(ifNotTrusted(""));
-    return config;
+  const cachedConfigs = () => {
+    configs ??= readConfigs();
+    return configs;
   };
   return {
     partitionCount,
@@ -230,6 +272,7 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       return [...new Map(lists.flat().map((object) => [`${object.service} ${object.name}`, object])).values()];
     },
     size: (name) => channels.any.request(mapSize(name)),
+    survey: cluster.isUnmanaged ? async () => undefined : createMapSurvey(channels.all, partitionCount),
     get: (name, key) => requestByKey(channels, key, (partition) => mapGet(name, key, partition)),
     async delete(name, key) {
       await requestByKey(channels, key, (partition) => mapRemove(name, key, partition));
@@ -248,15 +291,15 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
       const offset = (await now()) - performance.now();
       return createMapWriter({ ...target(name), now: () => offset + performance.now() }, cluster.limits);
     },
-    readJournal: (name) => readJournalApart(cluster, name),
+    readJournal: journalsOnSeparateChannels(cluster),
     probeJournal: (name) => channels.of(0).request(journalBounds(name, 0)),
     writeJournal: (owner, part) => channels.of(part.partition).request(writeJournal(owner, part)),
     expiry: (name, options) => mapExpiry({ ...target(name), now, batchBytes, withoutAgent, ...options }),
-    expiringMaps: async () => findExpiringMapConfigs(parseStructureConfigs(await cachedMemberConfig())),
-    configs: async () => parseStructureConfigs(await channels.any.request(memberConfig).catch(ifNotTrusted(""))),
+    expiringMaps: async () => findExpiringMapConfigs(await cachedConfigs()),
+    configs: readConfigs,
     async addConfig(added) {
       await channels.any.request(addConfig(added));
-      config = undefined;
+      configs = undefined;
     },
     indexes: (name) => channels.any.request(mapIndexes(name)).catch(ifNotTrusted([])),
     addIndex: (name, index) => channels.any.request(addIndex(name, index)),
@@ -282,11 +325,11 @@ function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): C
         requestBytes,
         channels: channels.all,
         channelFor: channels.of,
-        memberConfig: cachedMemberConfig,
+        configs: cachedConfigs,
       },
       currentOwner: ownerLookup(cluster, channels),
       requireHeap: createHeapCheck(heapClient(cluster), cluster.clusterName, cluster.signal),
-      streaming: { ...cluster, batchBytes },
+      streaming: { ...cluster, batchBytes, spare: new SpareConnections() },
     }),
   };
 }
@@ -300,14 +343,20 @@ function heapClient({ addresses, isUnmanaged }: Cluster): HeapClient {
 const maxOwnersAgeMillis = 500;
 
 function ownerLookup(cluster: Cluster, channels: Channels): (partition: number) => Promise<Channel> {
-  let current = channels;
+  let current = Promise.resolve(channels);
   let readAt = performance.now();
-  return async (partition) => {
-    if (performance.now() - readAt > maxOwnersAgeMillis) {
-      current = routeChannels(channels.all, (await readView(cluster)).owners);
+  const read = async () => {
+    // Concurrent callers wait for this read instead of starting their own.
+    readAt = Number.POSITIVE_INFINITY;
+    try {
+      return routeChannels(channels.all, (await readView(cluster)).owners);
+    } finally {
       readAt = performance.now();
     }
-    return current.of(partition);
+  };
+  return async (partition) => {
+    if (performance.now() - readAt > maxOwnersAgeMillis) current = read();
+    return (await current).of(partition);
   };
 }
 

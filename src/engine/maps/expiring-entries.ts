@@ -1,5 +1,5 @@
 import { releaseMemory } from "../free-buffer-memory.ts";
-import { NoAnswerError, withLocation } from "../protocol/errors.ts";
+import { withLocation } from "../protocol/errors.ts";
 import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
 import type { Channel } from "../protocol/long-lived-member-connection.ts";
 import type { Message } from "../protocol/message.ts";
@@ -14,7 +14,7 @@ import {
 import { firstPointers, type IterationPointers } from "../protocol/messages/maps.ts";
 import { type ExpiringEntry, withLifetime } from "../protocol/packed-entries.ts";
 import type { RawEntries, RawEntry } from "../protocol/serialized-entries.ts";
-import { mapInBatches } from "../send-requests-in-batches.ts";
+import { askAgent } from "./ask-agent.ts";
 import { BatchSizer, type BatchSizing } from "./batch-sizer.ts";
 
 /**
@@ -78,7 +78,7 @@ export interface MapExpiryTarget extends ExpiryOptions {
   /** Returns the current time on the cluster's clock. */
   now(): Promise<number>;
   readonly batchBytes: number;
-  /** The members that are not sent each request of the agent. One that rejects it is added, because it logs each rejection. */
+  /** The members that are not sent each request of the agent. See `askAgent`. */
   readonly withoutAgent: Readonly<Record<"keys" | "batches", Set<Channel>>>;
 }
 
@@ -86,6 +86,7 @@ const maxKeysPerBatch = 1_024;
 const maxEntriesPerBatch = 4_096;
 /** Limits the entry requests in flight, because the engine may return more keys than were requested. */
 const maxViewsInFlight = 256;
+const maxPutsInFlight = 128;
 
 interface Batch {
   readonly entries: EntriesByExpiry;
@@ -178,24 +179,15 @@ export function mapExpiry(target: MapExpiryTarget): MapExpiry {
       return checksums === null ? undefined : (checksums ?? []);
     },
     async put(entries) {
-      await mapInBatches(entries, async (entry) => {
-        const partition = partitionForKey(entry.key, partitionCount);
-        await ask(partition, putExpiring(name, partition, entry, entry.expiry));
-      });
+      for (let from = 0; from < entries.length; from += maxPutsInFlight) {
+        const requests = entries
+          .slice(from, from + maxPutsInFlight)
+          .map((entry) => putExpiring(name, partitionForKey(entry.key, partitionCount), entry, entry.expiry));
+        const byChannel = Map.groupBy(requests, ({ partition = 0 }) => channelFor(partition));
+        await Promise.all(Array.from(byChannel, ([channel, own]) => channel.requestAll(own))).catch(rejectWithLocation);
+      }
     },
   };
-}
-
-/** @returns null if the member lacks the agent's class */
-async function askAgent<T>(channel: Channel, lacking: Set<Channel>, request: Message<T>): Promise<T | null> {
-  if (lacking.has(channel)) return null;
-  try {
-    return await channel.request(request);
-  } catch (error) {
-    if (error instanceof NoAnswerError) throw error;
-    lacking.add(channel);
-    return null;
-  }
 }
 
 function groupByExpiry(

@@ -22,7 +22,6 @@ import {
 import type { RawEntries, RawEntry } from "../protocol/serialized-entries.ts";
 import { BatchSizer } from "./batch-sizer.ts";
 import { type FlagByConfigName, findStoreConfigs, mayHaveStore } from "./find-store-and-expiry-configs.ts";
-import { parseStructureConfigs } from "./parse-structure-config-xml.ts";
 import type { HeapCheck } from "./read-structures/heap-room.ts";
 import { readMultimap } from "./read-structures/multimap.ts";
 import { readReplicatedMap } from "./read-structures/replicated-map.ts";
@@ -54,8 +53,8 @@ export interface ClusterStructures {
    */
   size(structure: NamedStructure): Promise<number>;
   /**
-   * Yields all entries in order. Items of a structure without keys have empty keys. Read one structure at a time,
-   * because each read may count on a member's free heap.
+   * Yields all entries in order. Items of a structure without keys have empty keys. Read one structure of unknown size
+   * at a time, because each read may count on a member's free heap.
    * @param requireHeap decides about responses that cannot be split. By default, it measures the member's heap.
    * @throws ReadTooLargeError, ReaderOvertakenError
    */
@@ -77,13 +76,14 @@ export interface ClusterStructures {
 }
 
 export interface StructuresTarget extends MemberAccess {
-  memberConfig(): Promise<string>;
+  /** Empty if the members do not reveal their configuration. */
+  configs(): Promise<readonly StructureConfig[]>;
   readonly requireHeap: HeapCheck;
   readonly requestBytes: number;
 }
 
 export function clusterStructures(target: StructuresTarget): ClusterStructures {
-  const { partitionCount, channels, channelFor, memberConfig, streaming, requestBytes } = target;
+  const { partitionCount, channels, channelFor, streaming, requestBytes } = target;
   const locate = (structure: NamedStructure): StructureTarget => {
     const { kind, name } = structure;
     return {
@@ -107,13 +107,13 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
   return {
     size,
     async *read(structure, requireHeap = target.requireHeap) {
-      const config = await memberConfig();
+      const configs = await target.configs();
       const source: StructureSource = {
         ...target,
         location: locate(structure),
         requireHeap,
         size: await size(structure),
-        settings: config === "" ? undefined : structureSettings(parseStructureConfigs(config), structure),
+        settings: configs.length === 0 ? undefined : structureSettings(configs, structure),
         sizer: new BatchSizer(streaming.batchBytes),
       };
       try {
@@ -128,7 +128,7 @@ export function clusterStructures(target: StructuresTarget): ClusterStructures {
     },
     async stores(kind) {
       if (!mayHaveStore(kind)) return {};
-      return findStoreConfigs(parseStructureConfigs(await memberConfig()), kind);
+      return findStoreConfigs(await target.configs(), kind);
     },
     async createEmpty(structure) {
       const proxy = { service: structureServiceName(structure.kind), name: structure.name };

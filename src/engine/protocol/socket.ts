@@ -106,10 +106,10 @@ export class ProtocolSocket<Stream extends Duplex = Socket> {
   }
 
   /**
-   * Sends the last request on this socket. From then on, all incoming data goes directly to the receiver. When the
-   * receiver is full, reading pauses until `socket.resume()` is called.
+   * Sends a request whose response has the socket to itself. From then on, all incoming data goes directly to the
+   * receiver. When the receiver is full, reading pauses until `socket.resume()` is called.
    */
-  requestLast(message: Message<unknown>, receiver: Receiver): void {
+  requestAlone(message: Message<unknown>, receiver: Receiver): void {
     if (this.#failure) throw this.#failure;
     this.#correlation += 1n;
     this.#receiver = receiver;

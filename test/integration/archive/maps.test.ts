@@ -87,6 +87,17 @@ describe.each(enginesToTest())("the maps of a real two-member %s cluster", (vers
     expect((await maps.objects()).map(({ name }) => name)).not.toContain("unnamed");
   });
 
+  test("gets the engine's own counts from the agents, and learns of a listener on any member", async () => {
+    await cluster.members[0]!.command("fill few 7 10");
+    const names = ["few", "numbers", "never used"];
+    const surveys = await Promise.all(names.map(maps.survey));
+    expect(surveys.map((each) => each?.count)).toEqual([7, entryCount, 0]);
+    for (const [index, name] of names.entries())
+      expect(surveys[index]).toEqual({ ...(await maps.keys(name)), isObserved: false });
+    await cluster.members[1]!.command("listen few");
+    expect(await maps.survey("few")).toMatchObject({ isObserved: true });
+  });
+
   test("distinguishes a map whose entries expire from one whose entries do not", async () => {
     await cluster.members[0]!.command("forgetful brief");
     expect(await maps.expiresOrEvicts("brief")).toBe(true);

@@ -139,6 +139,15 @@ describe.each(enginesToTest())("a part of a backup on %s", (version) => {
     ]);
   });
 
+  test("shows a listener the expiring entries as added ones", async () => {
+    const listen = () =>
+      Promise.all(cluster.members.map(async (member) => Number(await member.command("listen watched"))));
+    await listen();
+    expect(await restoreMap("sessions", "watched")).toMatchObject({ code: 0 });
+    const seen = await eventually(listen, ([one = 0, other = 0]) => one + other === 2);
+    expect(seen[0]! + seen[1]!).toBe(2);
+  });
+
   test("writes to a MapStore or a journal only on request, and deletes nothing in the database", async () => {
     await run("put stored only-here 0 0");
     expect(await restoreMap("stock", "stored", { replace: true })).toEqual(

@@ -86,7 +86,9 @@ test.each([
   { agent: false, switches: [] },
   {
     agent: true,
-    switches: ["findExpiring", "fetchWithExpiry", "prepareStop"].map((duty) => `-Djetoperator.${duty}=false`),
+    switches: ["findExpiring", "fetchWithExpiry", "surveyMaps", "prepareStop"].map(
+      (duty) => `-Djetoperator.${duty}=false`,
+    ),
   },
 ])("a stop reports what it cannot know with %j", async ({ agent, switches }) => {
   await using member = new RestartedMember();

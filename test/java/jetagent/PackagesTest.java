@@ -64,6 +64,7 @@ class PackagesTest {
                 "OtherMembers$HasSigterm",
                 "RestoreJournal",
                 "SkipBadRecords",
+                "SurveyMaps",
                 "WriteJournalOperation"
             })
     void aClassThatOtherReleasesOrUsersNameCanBeCreatedByThatName(String name) throws ReflectiveOperationException {

@@ -179,6 +179,7 @@ export class FakeCluster {
         called();
         return this.map(name).size;
       },
+      survey: async () => undefined,
       get: async (name, key) => {
         called();
         return this.map(name).get(key.toString("hex"))?.value;

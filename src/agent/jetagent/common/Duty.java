@@ -25,6 +25,7 @@ public enum Duty {
     EXPIRED_TRANSACTIONS("expiredTransactions", "5.2"),
     FIND_EXPIRING("findExpiring", "4.5"),
     FETCH_WITH_EXPIRY("fetchWithExpiry", "5.2"),
+    SURVEY_MAPS("surveyMaps", "4.5"),
     KEEP_WRITE_QUEUES("keepWriteQueues", "4.5"),
     PREPARE_STOP("prepareStop", "4.5"),
     UNSAVED_DATA("unsavedData", "4.5"),

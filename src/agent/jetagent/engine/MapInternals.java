@@ -89,19 +89,29 @@ public final class MapInternals {
         return names;
     }
 
-    /** Returns the names of the maps with an interceptor. MapContainer is a class in some versions, and an interface in others. */
+    /** Returns the names of the maps with an interceptor. */
     public Set<String> withInterceptors() throws ReflectiveOperationException {
         Set<String> names = new HashSet<>();
-        for (Map.Entry<String, ?> map : maps.getMapContainers().entrySet()) {
-            InterceptorRegistry registry = (InterceptorRegistry) Fields.field(map.getValue(), "interceptorRegistry");
-            if (!registry.getInterceptors().isEmpty()) {
-                names.add(map.getKey());
+        for (String map : maps.getMapContainers().keySet()) {
+            if (hasInterceptor(map)) {
+                names.add(map);
             }
         }
         return names;
     }
 
-    private int[] ownedPartitions() {
+    /** MapContainer is a class in some versions, and an interface in others. */
+    boolean hasInterceptor(String map) throws ReflectiveOperationException {
+        Map<String, ?> containers = maps.getMapContainers();
+        Object container = containers.get(map);
+        if (container == null) {
+            return false;
+        }
+        InterceptorRegistry registry = (InterceptorRegistry) Fields.field(container, "interceptorRegistry");
+        return !registry.getInterceptors().isEmpty();
+    }
+
+    int[] ownedPartitions() {
         return Arrays.stream(engine.getPartitionService().getPartitions())
                 .filter(IPartition::isLocal)
                 .mapToInt(IPartition::getPartitionId)

@@ -3,6 +3,7 @@ import { createBatchSizing } from "../../../engine/maps/batch-sizer.ts";
 import type { ClusterMaps } from "../../../engine/maps/client.ts";
 import { createSemaphore, type Semaphore } from "../../../lib/semaphore.ts";
 import { inParallel, type Task } from "../../async/parallel.ts";
+import type { ProgressMeter } from "../../cluster/progress-meter.ts";
 import type { SelectedMap } from "../../cluster/select-archive-contents.ts";
 import type { ArchivedFile } from "../../format/manifest.ts";
 import type { BlockCounts } from "../../format/read-and-verify-map-file.ts";
@@ -43,7 +44,8 @@ export interface CopiedMap {
   isSampled: boolean;
 }
 
-export interface MapsOptions extends Pick<CopyOptions, "generation" | "signal" | "meter" | "throttle"> {
+export interface MapsOptions extends Pick<CopyOptions, "generation" | "signal" | "throttle"> {
+  readonly meter: Pick<ProgressMeter, "add" | "endStructure">;
   readonly lanes: Lanes;
   readonly schemas: SchemaCollection;
   /** Functions cannot be sent to another thread, so a copy with hooks stays on the main one. */
@@ -81,7 +83,9 @@ export async function copyMaps(
     isThrottled: options.throttle !== undefined,
     hooks,
   };
-  const tasks = chosen.flatMap(({ name, kind, size }, index): Task[] => {
+  // The time that is left is easier to estimate once the rate of the large maps is known.
+  const largestFirst = [...chosen.entries()].sort(([, one], [, other]) => other.size - one.size);
+  const tasks = largestFirst.flatMap(([index, { name, kind, size }]): Task[] => {
     const expiresByDefault = isConfigured(expiringMaps, name);
     const skipsSampling = expiresByDefault || options.isSampled === false;
     const streams = Math.min(options.streams, Math.ceil(size / entriesPerStream));
@@ -98,7 +102,7 @@ export async function copyMaps(
       return (await expiring) ? "All" : "Rare";
     };
     const copy = async (number: number, signal: AbortSignal) => {
-      const filled = await nonEmptyPartitions(maps, { name, size });
+      const filled = await nonEmptyPartitions(maps, { name, kind, size });
       const partitions = partitionsForStream(number, streams, maps.partitionCount).filter(
         (partition) => filled?.has(partition) ?? true,
       );
@@ -113,6 +117,7 @@ export async function copyMaps(
       if (files.expiring) result.expiring.push(files.expiring);
       result.expired += files.expired;
       result.isSampled ||= files.isSampled;
+      if (number === 0) options.meter.endStructure();
     };
     return Array.from({ length: streams }, (_, number) => (signal) => copy(number, signal));
   });
@@ -150,10 +155,11 @@ async function runStream(
  */
 async function nonEmptyPartitions(
   maps: ClusterMaps,
-  { name, size }: Pick<SizedMap, "name" | "size">,
+  { name, kind, size }: SizedMap,
 ): Promise<ReadonlySet<number> | undefined> {
   if (size >= maps.partitionCount) return undefined;
-  const { count, partitions } = await maps.keys(name);
+  const survey = kind === "user" ? await maps.survey(name) : undefined;
+  const { count, partitions } = survey ?? (await maps.keys(name));
   return count === size ? partitions : undefined;
 }
 

@@ -4,6 +4,7 @@ import com.hazelcast.collection.ISet;
 import com.hazelcast.core.EntryView;
 import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.map.IMap;
+import com.hazelcast.map.listener.EntryAddedListener;
 import com.hazelcast.multimap.MultiMap;
 import com.hazelcast.replicatedmap.ReplicatedMap;
 import com.hazelcast.ringbuffer.OverflowPolicy;
@@ -17,11 +18,14 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /** Fills and shows the engine's data structures by its own Java API. */
 final class Structures {
+
+    private static final Map<String, AtomicInteger> ADDED = new TreeMap<>();
 
     private Structures() {
     }
@@ -121,6 +125,14 @@ final class Structures {
     static String put(IMap<String, String> map, String key, int liveSeconds, int idleSeconds) {
         map.put(key, "value of " + key, liveSeconds, TimeUnit.SECONDS, idleSeconds, TimeUnit.SECONDS);
         return "put";
+    }
+
+    static String listen(IMap<Object, Object> map) {
+        return ADDED.computeIfAbsent(map.getName(), name -> {
+            AtomicInteger count = new AtomicInteger();
+            map.addLocalEntryListener((EntryAddedListener<Object, Object>) event -> count.incrementAndGet());
+            return count;
+        }).toString();
     }
 
     /** Seconds to live, idle seconds, and how many milliseconds it has left; {@code none} when there is no such entry. */

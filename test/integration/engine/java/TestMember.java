@@ -34,6 +34,7 @@ import static com.hazelcast.jet.Util.entry;
  * {@code ownClusterClient address directory member} (see {@link OwnClusterClient}),
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
+ * {@code listen map} (adds a local listener, and returns how many entries it has seen added),
  * {@code view map key} (how long it has to live), {@code sample jar autoScaling name=value …} where the sample job is on the class path,
  * {@code lookup millis name=value …} where the versioned job is on the class path,
  * {@code lateBackups command} (see {@link LateBackups}), {@code kafka command …} where KafkaJobs is on the class path,
@@ -161,6 +162,8 @@ public final class TestMember {
             case "put":
                 return Structures.put(jet.getMap(command[1]), command[2], Integer.parseInt(command[3]),
                         Integer.parseInt(command[4]));
+            case "listen":
+                return Structures.listen(jet.getMap(command[1]));
             case "view":
                 return Structures.view(jet.getMap(command[1]), command[2]);
             case "configure":

@@ -80,7 +80,7 @@ describe("ContentChecksum", () => {
 describe("ProgressMeter", () => {
   test("reports progress at the start and at the end, with the counts added in between", () => {
     const reports: Progress[] = [];
-    const meter = new ProgressMeter("copying", 10, (progress) => reports.push(progress));
+    const meter = new ProgressMeter("copying", { entries: 10, structures: 1 }, (progress) => reports.push(progress));
     meter.add({ entries: 1, bytes: 10 });
     meter.end();
     expect(reports[0]).toMatchObject({

@@ -2,10 +2,13 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Task, type TaskInput, taskArguments } from "../../../../src/api/archive/task.ts";
+import { ProgressMeter } from "../../../../src/archive/cluster/progress-meter.ts";
 import { FileDigests } from "../../../../src/archive/format/file-digests.ts";
 import { manifestDigest } from "../../../../src/archive/format/manifest.ts";
+import { listMaps } from "../../../../src/archive/partial/list-contents.ts";
 import { openLocalCopy } from "../../../../src/archive/partial/local-copy.ts";
 import { jobPart } from "../../../../src/archive/partial/restore-one-job.ts";
+import { writeMap } from "../../../../src/archive/partial/restore-one-map.ts";
 import { restorePart } from "../../../../src/archive/partial/restore-part.ts";
 import type { VerifiedGeneration } from "../../../../src/archive/volume/verified-generations.ts";
 import type { HeapClient } from "../../../../src/engine/metrics/heap-client.ts";
@@ -100,6 +103,33 @@ test.each([map, job(runningJobId)])(
     }
   },
 );
+
+test.each([
+  ["nothing observes the map", [false, false], 1, 0],
+  ["the map has a listener", [true], 0, 0],
+  ["the agents cannot tell", [undefined], 0, 0],
+  ["a listener is added meanwhile", [false, true], 1, 1],
+])("chooses between batches and puts for expiring entries if %s", async (_, answers, merged, warnings) => {
+  using other = temporaryVolume();
+  const source = stoppedCluster();
+  source.putExpiring(
+    "orders",
+    sampleEntries(1).map((entry) => ({ ...entry, expiry: { ttlMillis: 5_000, maxIdleMillis: 0 } })),
+  );
+  const generation = await archiveCluster(source, other.path);
+  const cluster = new FakeCluster("new");
+  const { maps } = cluster.open();
+  const survey = async () => {
+    const isObserved = answers.shift();
+    return isObserved === undefined ? undefined : { count: 0, partitions: new Set<number>(), isObserved };
+  };
+  const meter = new ProgressMeter("restoring", { entries: 0, structures: 0 }, () => {});
+  const saved = listMaps(generation.manifest).find(({ name }) => name === "orders")!;
+  const observed = { ...maps, survey, expiringWriter: async (name: string) => maps.writer(`merged into ${name}`) };
+  const options = { generation, streams: 4, signal, meter, target: { members: 1 } };
+  expect(await writeMap(observed, saved, { target: "copy" }, options)).toHaveLength(warnings);
+  expect([cluster.map("merged into copy").size, cluster.map("copy").size]).toEqual([merged, 1_200 - merged]);
+});
 
 test("fails if a member was replaced while the map was written", async () => {
   const cluster = new FakeCluster("new");

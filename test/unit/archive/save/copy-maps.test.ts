@@ -32,7 +32,7 @@ async function peakBatchesInMemory(largestBatch: number): Promise<number> {
     signal,
     streams: 5,
     firstFile: 0,
-    meter: new ProgressMeter("copying", 150, () => {}),
+    meter: new ProgressMeter("copying", { entries: 150, structures: 1 }, () => {}),
     schemas: new SchemaCollection(maps),
     throttle: () => pause(1),
   });

@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { defaultCopyLimits } from "../../../../src/engine/maps/copy-limits.ts";
 import { flag } from "../../../../src/engine/protocol/frames.ts";
 import { FramedEntries } from "../../../../src/engine/protocol/serialized-entries.ts";
-import { streamList } from "../../../../src/engine/protocol/stream-list-response.ts";
+import { SpareConnections } from "../../../../src/engine/protocol/spare-connections.ts";
+import { type ListConnection, streamList } from "../../../../src/engine/protocol/stream-list-response.ts";
 import { fakeMember } from "../fake-member.ts";
 import { encodeFrames } from "./encode-frames.ts";
 
@@ -27,10 +28,11 @@ function encodeResponse(correlation: bigint, length = items): Buffer {
 
 function requestList(
   member: { readonly address: { host: string; port: number } },
-  signal = new AbortController().signal,
+  spare = new SpareConnections<ListConnection>(),
 ) {
+  const { signal } = new AbortController();
   const request = { address: member.address, clusterName: "orders", limits: defaultCopyLimits, signal };
-  return streamList({ ...request, message, batchBytes: 1_000_000, elementsPerEntry: 1 });
+  return streamList({ ...request, message, batchBytes: 1_000_000, elementsPerEntry: 1, spare });
 }
 
 test("applies backpressure to the member while the first batch is processed", async () => {
@@ -58,6 +60,28 @@ test("applies backpressure to the member while the first batch is processed", as
     count += new FramedEntries(list, false).length;
   }
   expect(count).toBe(items);
+  await member.allClosed();
+});
+
+test("reuses a connection unless its response was abandoned or the member has closed it, and closes it later", async () => {
+  const sockets = new Set<Socket>();
+  await using member = await fakeMember({
+    [message.type]: {
+      raw: (socket, { correlation }) => sockets.add(socket) && socket.write(encodeResponse(correlation, 30)),
+    },
+  });
+  const spare = new SpareConnections<ListConnection>();
+  const countItems = async () =>
+    (await Array.fromAsync(requestList(member, spare))).reduce(
+      (sum, list) => sum + new FramedEntries(list, false).length,
+      0,
+    );
+  expect([await countItems(), await countItems(), sockets.size]).toEqual([30, 30, 1]);
+  for await (const _ of requestList(member, spare)) break;
+  expect([await countItems(), sockets.size]).toEqual([30, 2]);
+  for (const socket of sockets) socket.end();
+  await member.allClosed();
+  expect([await countItems(), sockets.size]).toEqual([30, 3]);
   await member.allClosed();
 });
 
