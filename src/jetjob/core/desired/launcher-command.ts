@@ -38,8 +38,13 @@ const runJava = `
 exec "\${JAVA_HOME:+$JAVA_HOME/bin/}java" \\
   -cp "\${CLASSPATH_DEFAULT:+$CLASSPATH_DEFAULT:}\${CLASSPATH:+$CLASSPATH:}$0:$engine" "$@"`;
 
-/** The JVM runs for a few seconds, so the optimizing compiler would only slow it down. Fast encryption needs it, though. */
-const compilerOptions = ({ helpersUseTls }: DesiredContext) => (helpersUseTls ? [] : ["-XX:TieredStopAtLevel=1"]);
+/**
+ * The JVM runs for a few seconds, so the optimizing compiler would only slow it down. Only the encryption of a large JAR
+ * needs it, and a ConfigMap cannot hold one.
+ */
+function compilerOptions({ helpersUseTls }: DesiredContext, { jar }: Program): string[] {
+  return helpersUseTls && jar && !jar.configMap ? [] : ["-XX:TieredStopAtLevel=1"];
+}
 
 const javaOptions = [
   "-XX:+UseSerialGC",
@@ -54,10 +59,10 @@ const javaOptions = [
   "--add-opens=jdk.management/com.sun.management.internal=ALL-UNNAMED",
 ];
 
-export function launcherCommand({ cluster }: HelperContext, classPath: readonly string[]): string[] {
+export function launcherCommand({ cluster }: HelperContext, program: Program, classPath: readonly string[]): string[] {
   const script = `${engineClassPath[cluster.engine.line]}${runJava}`.trim();
   const options = [
-    ...compilerOptions(cluster),
+    ...compilerOptions(cluster, program),
     ...javaOptions,
     ...memberEnvironment(cluster).jvmOptions,
     ...featureSwitches(cluster),

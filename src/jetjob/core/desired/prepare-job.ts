@@ -58,7 +58,7 @@ function launcherJob(context: HelperContext, task: LauncherTask, args: string[])
     container: {
       name: helperContainerName,
       ...engineImage,
-      command: launcherCommand(context, classPath),
+      command: launcherCommand(context, task.program, classPath),
       args,
       env: environment(context, task.program),
       resources: resourceRequirements(resources),

@@ -37,6 +37,17 @@ test("the Job belongs to the JetJob, is not retried, and its pod is not selected
   }
 });
 
+test("the launcher has the optimizing compiler only where it may encrypt a large JAR", () => {
+  const optimizes = (spec: PreparationCase["spec"], helpersUseTls: boolean) => {
+    const [context, task] = preparationInputs({ spec });
+    const pod = prepareJob({ ...context, cluster: { ...context.cluster, helpersUseTls } }, task).spec!.template.spec!;
+    return !pod.containers[0]?.command?.includes("-XX:TieredStopAtLevel=1");
+  };
+  const optimized = (helpersUseTls: boolean) =>
+    Object.entries(sources).flatMap(([name, spec]) => (optimizes(spec, helpersUseTls) ? name : []));
+  expect([optimized(true), optimized(false)]).toEqual([["image", "url"], []]);
+});
+
 test.each(Object.entries(sources))("the pod for the source %s is restricted and has no token", (_, spec) => {
   const classPath = [{ name: "lib", url: "https://example.com/lib.jar", sha256 }];
   const pod = podOf({ spec, cluster: { classPath } });
