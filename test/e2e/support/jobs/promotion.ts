@@ -28,6 +28,8 @@ const clusterSpec = {
   resources: { requests: { cpu: "50m", memory: "300Mi" }, limits: { memory: "700Mi" } },
 };
 
+export const productionSpec = { ...clusterSpec, backup: {} };
+
 export async function preparePromotion(namespace: string, resources: AsyncDisposableStack) {
   await up({}, console.log);
   const operator = await installOperator({ name: "promotion", watches: [namespace] });
@@ -41,7 +43,7 @@ export async function preparePromotion(namespace: string, resources: AsyncDispos
   ]);
   await staging.kubectl("create", "configmap", "job", `--from-file=job.jar=${jar}`);
   await staging.apply({ ...clusterSpec, backup: { to: { s3: bucket.s3() } } });
-  await production.apply({ ...clusterSpec, backup: {} });
+  await production.apply(productionSpec);
   await startKafka(namespace);
   const traffic = await startTraffic(namespace, { input: "payments", output: "staged", partitions: 2 });
   // This creates the topic of the promoted job, and reads it.
