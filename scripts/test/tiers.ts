@@ -174,6 +174,7 @@ export const fullOnlyFiles = [
     "failures/zones",
     "install/upgrade-during-backup-and-stop",
     "install/upgrade-during-job-rollout",
+    "install/upgrade-to-tls",
     "install/upgrade-with-open-decisions",
     "install/upgrade-from-previous-release",
     "jobs/kafka",

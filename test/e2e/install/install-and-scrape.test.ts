@@ -1,13 +1,17 @@
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { cpSync, globSync, mkdtempDisposableSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import type { JetCluster } from "../../../src/api/jetcluster/jet-cluster.ts";
 import { annotation } from "../../../src/api/jetcluster/labels-annotations-and-names.ts";
 import { clusterHost, up } from "../../cluster/cluster.ts";
 import { connect, type KubeApi } from "../../cluster/kube-watch.ts";
 import { deployPrometheus, type Prometheus } from "../../cluster/prometheus.ts";
 import type { PodMonitor } from "../../cluster/prometheus-discovery.ts";
-import { until } from "../../cluster/run.ts";
+import { run, until } from "../../cluster/run.ts";
 import { ensureImage } from "../../images/images.ts";
 import { filterByKind } from "../../unit/chart/manifests.ts";
+import { repositoryRoot } from "../../unit/docs/pages.ts";
 import { type EngineClient, startClient } from "../support/clients/clients.ts";
 import { submitSampleJob, waitForCount } from "../support/jobs/sample-job.ts";
 import { type PodNamespace, podNamespace } from "../support/kubernetes/busybox-pods.ts";
@@ -134,6 +138,37 @@ describe("the upgrade in docs/guide/quick-start.md", () => {
     const countsOf = (label: string) => countsIn(log.match(new RegExp(`${label} counted .*`, "g"))?.join("\n"));
     expect(countsOf("v2").length).toBeGreaterThanOrEqual(3);
     expect(Math.min(...countsOf("v2"))).toBe(Math.max(...countsOf("v1")) + 10);
+  });
+});
+
+describe("the plugin in docs/guide/quick-start.md", () => {
+  const runSection = (heading: string, directory?: string) =>
+    shell?.run(documentedCommands("docs/guide/quick-start.md", heading)[0]!, directory);
+
+  test("is installed, and reads the job's count", async () => {
+    onTestFinished(() => {
+      for (const file of globSync(join(repositoryRoot, "jet-operator-*.tgz"))) rmSync(file);
+    });
+    await runSection("Install the plugin");
+    const [, total] = /^events\s+(\d+)$/m.exec((await runSection("Query the results")) ?? "") ?? [];
+    expect(Number(total)).toBeGreaterThanOrEqual(countedBefore);
+  });
+
+  test("submits a copy of the example as the JetJob app", async () => {
+    using copy = mkdtempDisposableSync(join(tmpdir(), "own-job-"));
+    cpSync(join(repositoryRoot, "examples/first-job"), copy.path, { recursive: true });
+    const edit = (file: string, from: string, to: string) =>
+      writeFileSync(join(copy.path, file), readFileSync(join(copy.path, file), "utf8").replaceAll(from, to));
+    edit("pom.xml", "<finalName>first-job<", "<finalName>app<");
+    // The later tests read the first job's lines and its map.
+    edit("src/main/java/first/FirstJob.java", " counted ", " saw ");
+    edit("src/main/java/first/FirstJob.java", '"counts"', '"own-counts"');
+    await run(["mvn", "--quiet", "package"], { cwd: copy.path, timeoutMillis: 300_000 });
+    await runSection("Deploy your own job", copy.path);
+    const kubectl = (...args: string[]) => clusterHost.kubectl(["-n", shop, ...args]);
+    expect(await kubectl("get", "jetjob", "app", "-o=jsonpath={.status.phase}")).toBe("Stable");
+    await kubectl("patch", "jetjob", "app", "--type=merge", "-p", '{"spec":{"deletionPolicy":"Cancel"}}');
+    await kubectl("delete", "jetjob", "app");
   });
 });
 
@@ -314,6 +349,10 @@ describe("docs/guide/quick-start.md", () => {
 
   test("deletes the cluster", async () => {
     await shell?.run(deleteCluster!);
+  });
+
+  test("has no command that did not run", () => {
+    expect(shell?.notRun("docs/guide/quick-start.md")).toEqual([]);
   });
 
   test("removes all objects of the cluster", async () => {

@@ -18,7 +18,7 @@ import { applyDefinitions, type Release } from "../support/operator/operator-rel
 import { runPlugin } from "../support/operator/plugin-from-source.ts";
 import { applyReleasedCrds, switchToCurrent, switchToRelease } from "../support/operator/released-chart.ts";
 
-const release = "835acd9c";
+const release = "c5db8ac5";
 const installation = { name: "undecided", namespace: "undecided-system", watches: "jet-e2e-undecided" };
 const [orders, lost] = [testedCluster(installation.watches, "orders"), testedCluster(installation.watches, "lost")];
 const spec = { ...jetJobClusterSpec(newestEngine, 1), backup: { keep: 2 } };

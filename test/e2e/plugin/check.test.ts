@@ -15,6 +15,7 @@ import { testedJob } from "../support/jobs/jet-jobs.ts";
 import { uploadVersionedJar, versionedSpec } from "../support/jobs/versioned-job.ts";
 import { newestEngine } from "../support/members/engines.ts";
 import { condition, disposableSpec, testedCluster } from "../support/members/jet-clusters.ts";
+import { documentedCommands } from "../support/operator/documented-commands.ts";
 import { operatorFor } from "../support/operator/operator-for.ts";
 import type { Release } from "../support/operator/operator-release.ts";
 
@@ -59,7 +60,8 @@ afterAll(async () => {
   await operator?.end();
 });
 
-const plugin = (command: string) => shell.run(`kubectl jet ${command} -n ${namespace}; echo "exit code $?"`);
+const runLine = (line: string) => shell.run(`${line} -n ${namespace}; echo "exit code $?"`);
+const plugin = (command: string) => runLine(`kubectl jet ${command}`);
 
 test("finds the port open while the network plugin does not enforce NetworkPolicies", async () => {
   await nodeProcesses(nodePlans[0]).stop("network-policies");
@@ -72,9 +74,12 @@ test("finds the port open while the network plugin does not enforce NetworkPolic
 
 test("passes with enforcement, a running JetJob and a first backup, and leaves no pod behind", async () => {
   await job.ready();
-  expect(await plugin("backup create payments")).toContain("exit code 0");
+  const lines = documentedCommands("docs/guide/production.md").flatMap(({ code }) => code.trim().split("\n"));
+  const [backUp = "", check, ...others] = lines;
+  expect(others).toEqual([]);
+  expect(await runLine(backUp)).toContain("exit code 0");
   await cluster.waitFor("the backup", ({ status }) => status?.backupInBucket !== undefined);
-  const printed = await plugin("check payments --skip=image,operator,members,zones");
+  const printed = await runLine(`${check} --skip=image,operator,members,zones`);
   expect(printed).toMatch(/^network\tPassed\t.*payments-0/m);
   expect(printed).toContain("exit code 0");
   await expect

@@ -15,13 +15,17 @@ export interface DocumentationShell {
    * @returns its output.
    * @throws CommandFailed if one of its commands fails.
    */
-  run(block: CodeBlock): Promise<string>;
+  run(block: CodeBlock, directory?: string): Promise<string>;
+  /** Returns the shell code blocks of the page that have not run successfully, as `page:line`. */
+  notRun(page: string): string[];
   close(): void;
 }
 
 /** Returns the shell code blocks of a page under this heading, or all of them if no heading is given. */
 export const documentedCommands = (page: string, heading?: string) =>
   codeBlocks(page).filter((block) => block.language === "sh" && (heading ?? block.heading) === block.heading);
+
+const placeOf = ({ page, line }: CodeBlock) => `${page}:${line}`;
 
 /**
  * Programs that are not available here and are replaced by no-ops. The image that they would build and load is already
@@ -48,11 +52,22 @@ export async function createDocumentationShell(namespace: string): Promise<Docum
     HELM_CACHE_HOME: home,
     HELM_CONFIG_HOME: home,
     HELM_DATA_HOME: home,
+    // A global installation then puts its programs beside the stubs, and not on the machine.
+    npm_config_prefix: home,
   };
   const runOptions = { env, cwd: repositoryRoot, timeoutMillis: 590_000 };
   await run(["kubectl", "config", "set-context", "--current", `--namespace=${namespace}`], runOptions);
+  const succeeded = new Set<string>();
   return {
-    run: ({ code }) => run(["bash", "-e", "-c", code], runOptions),
+    async run(block, cwd = repositoryRoot) {
+      const output = await run(["bash", "-e", "-c", block.code], { ...runOptions, cwd });
+      succeeded.add(placeOf(block));
+      return output;
+    },
+    notRun: (page) =>
+      documentedCommands(page)
+        .map(placeOf)
+        .filter((place) => !succeeded.has(place)),
     close: () => rmSync(home, { recursive: true, force: true }),
   };
 }
