@@ -18,9 +18,10 @@ const maxUnused = 32;
 
 /**
  * The first message has a key for each group with a star. Some builds of Node would offer P-384 instead of X25519, which
- * costs both ends several times as much. Java 8 needs P-256.
+ * costs both ends several times as much. Java 8 needs P-256. Java 25 lacks the hybrid group, whose key would double the
+ * cost of that message.
  */
-const ecdhCurve = "*X25519MLKEM768:*X25519:P-256";
+const ecdhCurve = "X25519MLKEM768:*X25519:P-256";
 
 const contexts = new Map<ClientCertificates, { readonly secureContext: SecureContext; users: number }>();
 /** The oldest is first. */
