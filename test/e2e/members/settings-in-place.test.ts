@@ -108,6 +108,8 @@ test("a mistake reaches no member, and the log level changes in place", async ()
   await cluster.apply(specWith({ map: { sessions: { indexes: [{ attributes: ["owner"] }] } } }));
   expect((await waitForBlockerContaining(cluster, "owner")).check).toBe("InvalidSettings");
   expect(await cluster.kubectl("get", "configmap", "shop-config", "-o=jsonpath={.data}")).not.toContain("owner");
+  await cluster.apply(specWith({ map: { sessions: { "time-to-live-second": 15 } } }));
+  expect((await waitForBlockerContaining(cluster, "time-to-live-second;")).check).toBe("InvalidSettings");
 
   await cluster.apply(specWith(shortLived, { logLevel: "WARN" }));
   await cluster.ready(3);
