@@ -125,9 +125,9 @@ test("stops and starts after all its Secrets were deleted", async () => {
   await cluster.kubectl("delete", ...secrets);
   await apply({ suspend: true });
   await cluster.waitFor("the stop", (now) => condition(now, "Suspended")?.status === "True");
-  expect(await cluster.kubectl("get", "configmap", "orders-tls", "-o=jsonpath={.data.tls\\.properties}")).not.toContain(
-    "client/web",
-  );
+  const settings = await cluster.kubectl("get", "configmap", "orders-tls", "-o=jsonpath={.data.tls\\.properties}");
+  expect(settings).toMatch(/^gate=Closed\ngated=\S+\/client\/web$/m);
+  expect(settings).not.toMatch(/^clients=.*client\/web/m);
   await apply();
   await cluster.ready(3);
   await waitForTls(cluster, "TlsRequired");
