@@ -106,6 +106,7 @@ export const fullOnlyFiles = [
     "engine/silent-members", // failures/outage
     "engine/splits", // failures/outage
     "engine/prompt-restart", // engine/agent
+    "engine/early-restart", // engine/agent
     "engine/untested-version", // engine/agent
     "engine/suspension", // lifecycle/create-to-delete
     "kube/controller", // controller/second-controller

@@ -13,7 +13,17 @@ import { mutateMembers, mutateObservation, withoutLiteFlags } from "./mutants.ts
 import { runSchedule } from "./schedule.ts";
 import { firstSeed, isFullRun, testTimeoutMillis } from "./settings.ts";
 import { clusterName } from "./stored-cluster.ts";
-import { allJobsRun, crash, edit, isSteady, restart, stopProcess, submit, type UserAction } from "./user-actions.ts";
+import {
+  allJobsRun,
+  crash,
+  deletePod,
+  edit,
+  isSteady,
+  restart,
+  stopProcess,
+  submit,
+  type UserAction,
+} from "./user-actions.ts";
 import type { World, WorldOptions } from "./world.ts";
 
 type Timing = Pick<UserAction, "when" | "pause">;
@@ -25,6 +35,10 @@ const whenJobsRun: Timing = { when: allJobsRun, pause: [30_000, 40_000] };
 const whileMigrating: Timing = { when: ({ engine }) => engine.joined.some((m) => m.givesUpData), pause: [0, 0] };
 const afterMigrating: Timing = {
   when: ({ engine }) => engine.members.some((m) => m.givesUpData && !engine.largest?.table.holds(m.uuid)),
+  pause: [0, 0],
+};
+const whileJobsMove: Timing = {
+  when: ({ engine }) => engine.joined.some(({ jobsMovedAt }) => jobsMovedAt !== undefined),
   pause: [0, 0],
 };
 const whileLite: Timing = { when: (world) => liteMember(world) !== undefined, pause: [0, 0] };
@@ -55,6 +69,10 @@ const cases = {
   "a reverted scale-down": [shrink, edit({ replicas: 5 }, whileMigrating)],
   "a crash of the leaving member": [shrink, crash(4, whileMigrating)],
   "a crash of another member": [shrink, crash(1, afterMigrating)],
+  "a crash of another member while the jobs move": [shrink, crash(1, whileJobsMove)],
+  "a crash of the master while the jobs move": [shrink, crash(0, whileJobsMove)],
+  "a deleted pod while the jobs move": [shrink, deletePod(1, whileJobsMove)],
+  "an operator that is killed while the jobs move": [restart(whenJobsRun), killOperator(whileJobsMove)],
   "drains during which the spec changes": [
     { ...evict(0), pause: [30_000, 30_000] },
     evict(2),
@@ -129,5 +147,44 @@ describe("jobs run between the departures of a scale-down", { timeout: testTimeo
       jobs: jobs?.known ? { ...jobs, jobs: jobs.jobs.map((job) => ({ ...job, isRecovering: false })) } : jobs,
     }));
     expect((await run([shrink], { ...options, plan }, "5.3.8")).violation?.invariant).toBe(pausesStayShort.name);
+  });
+});
+
+describe("jobs restart before a member leaves", { timeout: testTimeoutMillis }, () => {
+  const jobsRunDuringLeave: Invariant = {
+    name: "jobsRunDuringLeave",
+    message: "no job stands still while a member shuts down",
+    holds: ({ engine }) =>
+      engine.joined.some(({ phase }) => phase === "leaving")
+        ? engine.largest?.jobs.all().find(({ status }) => status !== "RUNNING")?.id
+        : undefined,
+  };
+  const jobsKeepTheirQuorum: Invariant = {
+    name: "jobsKeepTheirQuorum",
+    message: "no job runs on fewer members than its quorum",
+    holds: ({ engine: { largest } }) =>
+      largest?.jobs.all().find(({ status, quorum }) => status === "RUNNING" && quorum > largest.members.length)?.id,
+  };
+  const deleteYoungest = (timing: Timing) =>
+    action("deletes the youngest member's pod", timing, ({ api, engine }) => {
+      api.delete("person", resources.pods, engine.largest!.members.at(-1)!.pod);
+    });
+
+  test.each([
+    ["5.7.0", undefined],
+    ["5.6.0", jobsRunDuringLeave.name],
+  ])("only from 5.7 on: %s", async (version, violated) => {
+    const options = { invariants: [...invariants, jobsRunDuringLeave] };
+    expect((await run([deleteYoungest(whenJobsRun)], options, version)).violation?.invariant).toBe(violated);
+  });
+
+  test.each([
+    [false, undefined],
+    [true, jobsKeepTheirQuorum.name],
+  ])("unless one needs it for its quorum, which a mutant ignores: %s", async (ignoresQuorum, violated) => {
+    const whenShrunk: Timing = { ...whenJobsRun, when: (world) => isSteady(world) && world.pods.length === 3 };
+    const acts = [edit({ replicas: 3, jobs: { quorumRefresh: "Refuse" } }, whenJobsRun), deleteYoungest(whenShrunk)];
+    const options = { invariants: [...invariants, jobsKeepTheirQuorum], agent: { ignoresQuorum } };
+    expect((await run(acts, options)).violation?.invariant).toBe(violated);
   });
 });

@@ -11,11 +11,13 @@ import jetagent.engine.SilentMembers;
 import jetagent.engine.Transport;
 import jetagent.journals.JournalOverflows;
 import jetagent.kafka.ExpiredTransactionsPatch;
+import jetagent.leaving.EarlyRestart;
 import jetagent.leaving.SigtermHandler;
 import jetagent.leaving.StopPreparation;
 import jetagent.leaving.Termination;
 import jetagent.metrics.AgentMetrics;
 import jetagent.restarts.PromptRestart;
+import jetagent.restarts.QuorumRequests;
 import jetagent.restarts.RescaleDelay;
 import jetagent.results.JobClassesPatch;
 import jetagent.results.PassiveWaitPatch;
@@ -83,6 +85,8 @@ public final class Agent {
             RescaleDelay.register(member);
             SettingsWatcher.register(member);
             PromptRestart.register(member, instrumentation);
+            EarlyRestart.register(member, instrumentation);
+            QuorumRequests.register(member);
         } catch (InterruptedException | RuntimeException | LinkageError failure) {
             System.out.println("The agent cannot report to the operator, because of " + failure);
         }

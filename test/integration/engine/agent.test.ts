@@ -26,7 +26,7 @@ test.each(enginesToTest())("a job that reads a replicated map survives a gracefu
       (jobs) => /RUNNING;|FAILED/.test(jobs) && !jobs.includes("NOT_RUNNING"),
     );
   expect(await reportOf(master!)).toEqual({
-    version: 7,
+    version: 8,
     snapshotsPatched: true,
     jobClassesPatched: version !== "4.5.4",
     resultsPatched: true,
@@ -39,6 +39,7 @@ test.each(enginesToTest())("a job that reads a replicated map survives a gracefu
     (isAlive) => !isAlive,
   );
   expect(await settledJob()).toContain("RUNNING");
+  expect(master!.log().some((line) => line.includes("The jobs no longer use"))).toBe(version.startsWith("5.7."));
 });
 
 test("the options for failed DNS lookups and for the patches take effect, and stack traces have lines", async () => {
@@ -55,7 +56,7 @@ test("the options for failed DNS lookups and for the patches take effect, and st
   });
   expect(await cluster.members[0]!.command("negativeDnsSeconds")).toBe("1");
   expect(await reportOf(cluster.members[0]!)).toEqual({
-    version: 7,
+    version: 8,
     snapshotsPatched: false,
     jobClassesPatched: false,
     resultsPatched: true,

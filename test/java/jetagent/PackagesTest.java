@@ -42,7 +42,7 @@ class PackagesTest {
     @CsvSource({
         "journals, Agent",
         "kafka, Agent metrics results",
-        "leaving, Agent",
+        "leaving, Agent OtherMembers",
         "metrics, Agent leaving",
         "restarts, Agent",
         "results, Agent metrics",
@@ -62,6 +62,7 @@ class PackagesTest {
                 "FetchWithExpiry",
                 "FindExpiringKeys",
                 "OtherMembers$HasSigterm",
+                "OtherMembers$MayShutDown",
                 "RestoreJournal",
                 "SkipBadRecords",
                 "SurveyMaps",

@@ -217,10 +217,7 @@ class EngineCompatibilityTest {
         for (Engine engine : engines()) {
             if (asList("4.5", "5.2").contains(engine.version)) continue;
             Class<?> type = engine.load("com.hazelcast.jet.impl." + owner);
-            Set<String> missing = new TreeSet<>(asList(members.split(" ")));
-            for (Method method : allMethods(type)) missing.remove(method.getName() + "/" + method.getParameterCount());
-            for (Field field : type.getDeclaredFields()) missing.remove(field.getName());
-            assertEquals(Collections.emptySet(), missing, engine.version);
+            assertEquals(Collections.emptySet(), missingIn(type, members), engine.version);
         }
     }
 
@@ -235,11 +232,36 @@ class EngineCompatibilityTest {
         for (Engine engine : engines()) {
             if (engine.version.equals("4.5")) continue;
             Class<?> type = engine.load("com.hazelcast." + owner);
-            Set<String> missing = new TreeSet<>(asList(members.split(" ")));
-            for (Method method : allMethods(type)) missing.remove(method.getName() + "/" + method.getParameterCount());
-            for (Field field : type.getDeclaredFields()) missing.remove(field.getName());
-            assertEquals(Collections.emptySet(), missing, engine.version);
+            assertEquals(Collections.emptySet(), missingIn(type, members), engine.version);
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "internal.partition.impl.InternalPartitionServiceImpl, partitionStateManager migrationManager partitionServiceLock",
+        "internal.partition.impl.MigrationManagerImpl, getDataDisownRequestedMembers/0",
+        "internal.partition.impl.PartitionStateManagerImpl, memberGroupsSize createMemberGroups/1 isAbsentInPartitionTable/1",
+        "jet.config.JetConfig, scaleUpDelayMillis",
+        "jet.impl.JetServiceBackend, jobCoordinationService",
+        "jet.impl.JobCoordinationService, masterContexts config scheduleScaleUp/1 getQuorumSize/0 submitToCoordinatorThread/1",
+        "jet.impl.JobExecutionRecord, quorumSize",
+        "jet.impl.MasterContext, jobExecutionRecord executionPlanMap jobContext coordinationService updateQuorumSize/1",
+        "jet.impl.MasterJobContext, gracefullyTerminateOrCancel/0"
+    })
+    void theInternalsOfEarlyRestartsAndLowerQuorumsExistFrom57On(String owner, String members) throws Exception {
+        for (Engine engine : engines()) {
+            if (asList("4.5", "5.2", "5.3", "5.4", "5.5", "5.6").contains(engine.version)) continue;
+            assertEquals(
+                    Collections.emptySet(), missingIn(engine.load("com.hazelcast." + owner), members), engine.version);
+        }
+    }
+
+    /** A field is given by its name, and a method as NAME/PARAMETERS. */
+    private static Set<String> missingIn(Class<?> type, String members) {
+        Set<String> missing = new TreeSet<>(asList(members.split(" ")));
+        for (Method method : allMethods(type)) missing.remove(method.getName() + "/" + method.getParameterCount());
+        for (Field field : type.getDeclaredFields()) missing.remove(field.getName());
+        return missing;
     }
 
     @ParameterizedTest

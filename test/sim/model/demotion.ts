@@ -1,11 +1,12 @@
-/** Models the agent in src/agent, which moves a member's data to the others before the member shuts down. */
+/** Models the agent in src/agent, which moves a member's data and jobs to the others before the member shuts down. */
 
 import type { Engine } from "./engine.ts";
 import type { Member } from "./member.ts";
-import { countDataMembers, type Subcluster, stayingMemberUuids } from "./subcluster.ts";
+import { countDataMembers, currentMaster, isSafe, type Subcluster, stayingMemberUuids } from "./subcluster.ts";
 
 const migrationMillis = 120_000;
 const jobStartMillis = 10_000;
+const earlyRestartMillis = 20_000;
 const pollMillis = 700;
 
 /** Handles SIGTERM. Whichever step fails, the member shuts down as one without the agent does. */
@@ -18,9 +19,29 @@ export function demoteAndShutDown(engine: Engine, member: Member): void {
     return;
   }
   const step = stepsOf(engine, member, shutDown);
+  const moveJobs = (subcluster: Subcluster) => {
+    if (!canRestartEarly(engine, member, subcluster)) return shutDown();
+    member.jobsMovedAt = engine.timeline.now;
+    subcluster.jobs.restartUnblocked();
+    engine.startJobs(subcluster);
+    const hasEnded = (now: Subcluster) => haveJobsStarted(now) || !leavesAloneAndSafely(member, now);
+    step(earlyRestartMillis, hasEnded, shutDown);
+  };
   giveUpData(engine, member, step, (subcluster) =>
-    haveJobsStarted(subcluster) ? shutDown() : step(jobStartMillis, haveJobsStarted, shutDown),
+    haveJobsStarted(subcluster) ? moveJobs(subcluster) : step(jobStartMillis, haveJobsStarted, moveJobs),
   );
+}
+
+function canRestartEarly({ options }: Engine, member: Member, subcluster: Subcluster): boolean {
+  const members = countDataMembers(subcluster);
+  const isNeeded = !options.agent?.ignoresQuorum && subcluster.jobs.all().some(({ quorum }) => quorum === members);
+  const isMaster = currentMaster(subcluster) === member;
+  return member.restartsJobsEarly && !isMaster && !isNeeded && leavesAloneAndSafely(member, subcluster);
+}
+
+function leavesAloneAndSafely(member: Member, subcluster: Subcluster): boolean {
+  const stays = ({ signaledAt, hasSigterm }: Member) => signaledAt === undefined && !hasSigterm;
+  return isSafe(subcluster) && subcluster.members.every((other) => other === member || stays(other));
 }
 
 function haveJobsStarted(subcluster: Subcluster): boolean {

@@ -3,7 +3,7 @@ import { Disks, type PersistedState } from "./disks.ts";
 import { startWaitingJobs } from "./job-coordinator.ts";
 import { type Job, Jobs, partitionForJobRecord, type Submission } from "./jobs.ts";
 import { Maps } from "./maps.ts";
-import { isAlive, isInCluster, type Member, toViewEntry } from "./member.ts";
+import { isAlive, isInCluster, type Member, toViewEntry, withoutJobsSince } from "./member.ts";
 import type { Network } from "./network.ts";
 import { type PartitionGroupLookup, PartitionTable } from "./partitions.ts";
 import type { Random } from "./random.ts";
@@ -63,6 +63,7 @@ export interface ContainerStart {
   readonly address: string;
   readonly claimUid: string | undefined;
   readonly demotes: boolean;
+  readonly restartsJobsEarly: boolean;
   readonly onExit: Member["onExit"];
 }
 
@@ -141,11 +142,11 @@ export class Engine {
       return;
     }
     member.phase = "leaving";
-    subcluster.jobs.memberLeaves(
-      member.podUid,
-      subcluster.members.length,
-      currentMaster(subcluster) === member ? undefined : member.liteSince,
-    );
+    const { jobs, members } = subcluster;
+    const since = currentMaster(subcluster) === member ? undefined : withoutJobsSince(member);
+    // An engine that restarts jobs early has no hanging jobs. The model keeps them in all other leaves, as the worse case.
+    if (members.some(({ jobsMovedAt }) => jobsMovedAt !== undefined)) jobs.interrupted("left", members.length, since);
+    else jobs.memberLeaves(member.podUid, members.length, since);
     // If no other member stays, or the cluster state forbids migrations, nothing can be handed over and the member
     // leaves at once. If no member stays, all others that wait to leave go too
     // (MigrationManager.ProcessShutdownRequestsTask).
@@ -192,7 +193,7 @@ export class Engine {
     // The successor of a crashed member can join before the old entry is removed.
     const sizeBefore = new Set([member, ...subcluster.members].map(({ ordinal }) => ordinal)).size;
     if (wasMaster) this.#newMaster(subcluster, subcluster.members.length + 1);
-    subcluster.jobs.interrupted(why, sizeBefore, wasMaster ? undefined : member.liteSince);
+    subcluster.jobs.interrupted(why, sizeBefore, wasMaster ? undefined : withoutJobsSince(member));
     if (isClosedToNewMembers(subcluster)) subcluster.missing.add(member.uuid);
     else this.disks.save(subcluster);
     this.publish(subcluster);

@@ -164,20 +164,20 @@ export class Jobs {
    * Handles a member's announcement that it is leaving. A job that has never run has no member that could request its
    * termination.
    */
-  memberLeaves(podUid: string, members: number, liteSince?: number): void {
+  memberLeaves(podUid: string, members: number, unusedSince?: number): void {
     for (const job of this.#jobs.values()) {
       if (job.status === "NOT_RUNNING" && job.snapshot) Object.assign(job, { endsAtStart: true, endedBy: podUid });
     }
-    this.interrupted("left", members, liteSince);
+    this.interrupted("left", members, unusedSince);
   }
 
   /**
    * Stops the running jobs after a membership change, with a final snapshot unless a member was lost. A job without
    * auto-scaling is suspended when a member is lost, but not when one leaves gracefully.
-   * @param liteSince Jobs that have started since then do not run on the departing member.
+   * @param unusedSince Jobs that have started since then do not run on the departing member.
    */
-  interrupted(why: "joined" | "left" | "lost", members: number, liteSince = Number.POSITIVE_INFINITY): void {
-    for (const job of this.all().filter(({ runsSince }) => runsSince <= liteSince)) {
+  interrupted(why: "joined" | "left" | "lost", members: number, unusedSince = Number.POSITIVE_INFINITY): void {
+    for (const job of this.all().filter(({ runsSince }) => runsSince <= unusedSince)) {
       if (job.sinkOutage) interruptDuringOutage(job, why);
       if (why !== "joined") this.#unblocked(job, members);
       if (job.status !== "RUNNING") continue;
@@ -186,6 +186,15 @@ export class Jobs {
       else this.takeLastSnapshot(job);
       job.status = "NOT_RUNNING";
       if (why === "lost" && !job.autoScaling) this.suspend(job, "engine", members);
+    }
+  }
+
+  /** Restarts the jobs before a member leaves. One that cannot take its final snapshot still ends with that leave. */
+  restartUnblocked(): void {
+    for (const job of this.all()) {
+      if (job.status !== "RUNNING" || job.blocked || job.sinkOutage) continue;
+      this.takeLastSnapshot(job);
+      job.status = "NOT_RUNNING";
     }
   }
 

@@ -144,6 +144,7 @@ export class Kubelet {
       address,
       claimUid,
       demotes: claimUid === undefined && !/^(4\.|5\.[0-3]\.)/.test(podEngineVersion(pod)),
+      restartsJobsEarly: podEngineVersion(pod).startsWith("5.7."),
       onExit: () => this.#exited(pod, address),
     });
   }

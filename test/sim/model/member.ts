@@ -25,6 +25,10 @@ export interface Member {
   phase: Phase;
   /** Whether the member demotes itself before it shuts down. Its phase stays `joined` during that. */
   readonly demotes: boolean;
+  /** Whether its engine can restart the jobs before the member leaves. */
+  readonly restartsJobsEarly: boolean;
+  /** When the master stopped the jobs for that. Those that have started since do not use the member. */
+  jobsMovedAt?: number;
   /** When the member began to wait for its release. `hasSigterm` is set when that wait ends. */
   signaledAt?: number;
   /** The members that this one has seen with a signal during that wait. */
@@ -72,6 +76,11 @@ export function isInCluster(member: Member): boolean {
 
 export function isLite(member: Member | undefined): boolean {
   return member?.liteSince !== undefined;
+}
+
+/** A job that has started after this time does not run on the member. */
+export function withoutJobsSince(member: Member): number | undefined {
+  return member.liteSince ?? member.jobsMovedAt;
 }
 
 export function toViewEntry(member: Member): SeenMember {

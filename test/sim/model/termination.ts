@@ -16,6 +16,8 @@ export interface AgentMutation {
   readonly leavesOnlyAlone?: boolean;
   /** A held member counts on the grace period in the spec. */
   readonly ignoresDeadline?: boolean;
+  /** A job restarts before a leave although it needs that member for its quorum. */
+  readonly ignoresQuorum?: boolean;
 }
 
 const limitMillis = 600_000;
@@ -65,6 +67,7 @@ export function createSimTermination(engine: Engine, faults: RestFaults): Termin
   return {
     // The model has no restart for a new member that this could postpone.
     postponeRescale: async () => undefined,
+    lowerQuorums: async () => known(false),
     async instruct({ address: { host }, handoverInMillis = Number.POSITIVE_INFINITY }, kind) {
       if (!engine.options.holdsMembers) return known(false);
       const member = engine.members.find((each) => each.address === host && isInCluster(each));

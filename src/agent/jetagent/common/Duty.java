@@ -35,6 +35,8 @@ public enum Duty {
     TOLERATE_RESETS("tolerateResets", "4.5"),
     PROBE_SILENT_MEMBERS("probeSilentMembers", "4.5"),
     DEMOTE("demote", "4.5"),
+    EARLY_RESTART("earlyRestart", "5.7"),
+    LOWER_QUORUMS("lowerQuorums", "5.7"),
     PROMPT_RESTART("promptRestart", "5.2"),
     POSTPONE_RESCALE("postponeRescale", "5.2"),
     UNBLOCK_SHUTDOWN("unblockShutdown", "4.5"),

@@ -86,6 +86,14 @@ public final class JobTimers {
         return (Boolean) shouldStartJobs.invoke(coordinator);
     }
 
+    /** Replaces the timer that restarts the jobs after a join. The new one does nothing if they use all members by then. */
+    public void postponeScaleUp(long atLeastMillis) throws ReflectiveOperationException {
+        long configuredMillis = (Long) field(field(coordinator, "config"), "scaleUpDelayMillis");
+        Method schedule = coordinator.getClass().getDeclaredMethod("scheduleScaleUp", long.class);
+        schedule.setAccessible(true);
+        schedule.invoke(coordinator, Math.max(configuredMillis, atLeastMillis));
+    }
+
     /** Has the effect of {@code --add-opens}, with which Java 8 would not start. */
     private static void openFutures(Instrumentation instrumentation) throws ReflectiveOperationException {
         if ("1.8".equals(System.getProperty("java.specification.version"))) {

@@ -54,6 +54,12 @@ public final class MemberInternals {
         return engineOf(member).getClusterService().isMaster();
     }
 
+    public long countDataMembers() {
+        return member.getCluster().getMembers().stream()
+                .filter(each -> !each.isLiteMember())
+                .count();
+    }
+
     @SuppressWarnings("FutureReturnValueIgnored") // The engine logs a failure, and cancels its timers when it ends.
     public void runInOneSecond(Runnable task) {
         engineOf(member).getExecutionService().schedule(task, 1, TimeUnit.SECONDS);
@@ -70,10 +76,21 @@ public final class MemberInternals {
         return engine.getOperationService().invokeOnTarget(null, new OtherMembers.HasSigterm(), other.getAddress());
     }
 
+    /** The future fails if the master leaves, or if its agent does not know the request. */
+    public Future<Boolean> askMasterForRelease() {
+        NodeEngine engine = engineOf(member);
+        return engine.getOperationService()
+                .invokeOnTarget(null, new OtherMembers.MayShutDown(), engine.getMasterAddress());
+    }
+
+    /** Only the master knows about all migrations. */
+    public boolean isMigrating() {
+        return engineOf(member).getPartitionService().hasOnGoingMigrationLocal();
+    }
+
     /**
      * Performs only the first half of a demotion. The second would make this a lite member, which has no replicated maps
-     * and therefore fails the jobs that read one. The cluster counts as unsafe until this member has left, so
-     * jobs cannot be moved to the other members beforehand. The shutdown restarts them.
+     * and therefore fails the jobs that read one.
      */
     public boolean migratePartitions() throws ReflectiveOperationException {
         Object partitions = engineOf(member).getNode().getPartitionService();

@@ -15,10 +15,11 @@ import jetagent.common.Time;
 
 /**
  * Moves a member's data to the other members. Hazelcast stops all jobs for the whole migration of a
- * member that shuts down, but not for that of a member that asks to be demoted.
+ * member that shuts down, but not for that of a member that asks to be demoted. The jobs then move too.
  */
 final class Demotion implements Callable<Void> {
     private static final long STEP_SECONDS = 30;
+    private static final long ANSWER_SECONDS = 10;
     private static final long START_MILLIS = 10_000;
     /** A job is COMPLETING from the restart request until its old execution has ended. */
     private static final Set<JobStatus> RESTARTING =
@@ -43,15 +44,22 @@ final class Demotion implements Callable<Void> {
             return null;
         }
         logger.info("Moving this member's data to the other members while jobs keep running.");
-        if (member.migratePartitions()) {
-            logger.info("This member holds no more data and shuts down.");
+        boolean isEmpty = member.migratePartitions();
+        if (isEmpty) {
+            logger.info("This member holds no more data.");
         } else {
             logger.warning("Hazelcast refused the demotion, so jobs pause for the rest of the migration.");
         }
-        return Time.within(STEP_SECONDS, this::awaitRestarts);
+        if (!Duty.EARLY_RESTART.isEnabled()) {
+            return Time.within(STEP_SECONDS, this::awaitRestarts);
+        }
+        while (isEmpty && !Time.within(ANSWER_SECONDS, member::isReleasedByMaster)) {
+            member.sleep(100);
+        }
+        return null;
     }
 
-    /** Another member may have left during the migration. A job that is waiting to restart would hang after this shutdown. */
+    /** Another member may have left during the migration. Before 5.7, a job that is waiting to restart would hang after this shutdown. */
     private Void awaitRestarts() throws ReflectiveOperationException, InterruptedException {
         awaitStart(activeJobs());
         return null;

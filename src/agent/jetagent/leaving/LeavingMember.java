@@ -3,6 +3,7 @@ package jetagent.leaving;
 import com.hazelcast.jet.Job;
 import com.hazelcast.version.Version;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 
 /** The clock and the engine as {@link Termination} and {@link Demotion} use them, so that their tests need neither. */
 interface LeavingMember {
@@ -40,4 +41,7 @@ interface LeavingMember {
 
     /** Blocks until this member has no data. Returns false if the engine refuses. */
     boolean migratePartitions() throws ReflectiveOperationException;
+
+    /** Asks the master to restart the jobs without this member. Returns whether it has done so, or has given that up. */
+    boolean isReleasedByMaster() throws ExecutionException, InterruptedException;
 }

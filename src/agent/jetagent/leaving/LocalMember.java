@@ -5,6 +5,7 @@ import com.hazelcast.core.HazelcastInstance;
 import com.hazelcast.jet.Job;
 import com.hazelcast.version.Version;
 import java.util.List;
+import java.util.concurrent.ExecutionException;
 import jetagent.common.Time;
 import jetagent.engine.MemberInternals;
 
@@ -62,9 +63,7 @@ final class LocalMember implements LeavingMember {
 
     @Override
     public long countDataMembers() {
-        return member.getCluster().getMembers().stream()
-                .filter(each -> !each.isLiteMember())
-                .count();
+        return internals.countDataMembers();
     }
 
     @Override
@@ -95,5 +94,10 @@ final class LocalMember implements LeavingMember {
     @Override
     public boolean migratePartitions() throws ReflectiveOperationException {
         return internals.migratePartitions();
+    }
+
+    @Override
+    public boolean isReleasedByMaster() throws ExecutionException, InterruptedException {
+        return internals.askMasterForRelease().get();
     }
 }

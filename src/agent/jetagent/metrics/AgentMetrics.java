@@ -16,7 +16,7 @@ public final class AgentMetrics {
      * The operator asks for a stop and start below its minimum (src/jetcluster/core/model/pods/member-agents.ts).
      * Version 6 reads only committed records from Kafka. Version 7 starts a job from a time or a detached snapshot.
      */
-    private static final long VERSION = 7;
+    private static final long VERSION = 8;
 
     private AgentMetrics() {}
 

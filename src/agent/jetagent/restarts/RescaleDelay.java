@@ -7,19 +7,24 @@ import com.hazelcast.cluster.MembershipEvent;
 import com.hazelcast.config.Config;
 import com.hazelcast.core.HazelcastInstance;
 import jetagent.common.Duty;
+import jetagent.common.Time;
 import jetagent.engine.MemberInternals;
 
 /**
- * Raises {@code scale-up-delay-millis} for the next join, when the operator announces that another member will leave after it.
- * That leave restarts the jobs anyway. If it never comes, jobs only begin to use the new member later.
+ * Raises {@code scale-up-delay-millis} until the members that are leaving have been replaced, when the operator announces that more will follow.
+ * Their leave restarts the jobs anyway. If it never comes, jobs only begin to use the new member later.
  */
 public final class RescaleDelay extends MembershipAdapter implements ClientListener {
     private static final String LABEL = "jet-operator.io/postpone-rescale";
     private static final long POSTPONED_MILLIS = 300_000;
+    /** An announcement that is older belongs to a change that has been given up. */
+    private static final long EXPIRY_MILLIS = 900_000;
 
     private final HazelcastInstance member;
     private final Object jetConfig;
     private final long configuredMillis;
+    private volatile int announcedSize;
+    private volatile long announcedAt;
 
     private RescaleDelay(HazelcastInstance member) throws ReflectiveOperationException {
         this.member = member;
@@ -44,6 +49,8 @@ public final class RescaleDelay extends MembershipAdapter implements ClientListe
     @Override
     public void clientConnected(Client client) {
         if (client.getLabels().contains(LABEL)) {
+            announcedSize = member.getCluster().getMembers().size();
+            announcedAt = Time.millis();
             set(Math.max(configuredMillis, POSTPONED_MILLIS));
         }
     }
@@ -56,7 +63,9 @@ public final class RescaleDelay extends MembershipAdapter implements ClientListe
     /** Jet learns of the join on another thread, and reads the delay then. */
     @Override
     public void memberAdded(MembershipEvent event) {
-        new MemberInternals(member).runInOneSecond(() -> set(configuredMillis));
+        if (event.getMembers().size() >= announcedSize || Time.millis() - announcedAt > EXPIRY_MILLIS) {
+            new MemberInternals(member).runInOneSecond(() -> set(configuredMillis));
+        }
     }
 
     private void set(long millis) {

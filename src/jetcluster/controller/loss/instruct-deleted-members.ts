@@ -30,7 +30,7 @@ export interface TerminationState {
 }
 
 interface Dependencies {
-  readonly client: TerminationClient;
+  readonly client: Pick<TerminationClient, "instruct" | "postponeRescale">;
   readonly isLeader: () => boolean;
   readonly namespaceTerminating: (namespace: string, signal: AbortSignal) => Promise<boolean>;
 }

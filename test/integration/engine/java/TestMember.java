@@ -1,3 +1,4 @@
+import com.hazelcast.config.Config;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.instance.impl.HazelcastInstanceImpl;
 import com.hazelcast.jet.Jet;
@@ -30,7 +31,9 @@ import static com.hazelcast.jet.Util.entry;
  * {@code large kind name megabytes}, {@code drain queue items} and {@code churn} (see {@link LargeStructures}),
  * {@code lagBehind replicatedMap} (see {@link OtherStructures}), {@code journal …} (see {@link Journals}), {@code split …} (see {@link Splits}),
  * {@code timedJob name protected autoScaling} (see {@link TimedJob}), {@code memberCount}, {@code disconnect} (closes all connections),
- * {@code stall millis} (see {@link Stall}), {@code replicatedLookup} (see {@link ReplicatedLookup}), {@code negativeDnsSeconds},
+ * {@code stall millis}, {@code stallJob name} and {@code releaseJob} (see {@link Stall}), {@code runs name} (whether the job runs on this member),
+ * {@code property name value} (a system property), {@code scaleUpDelay millis} (the agent resets it after the next join),
+ * {@code replicatedLookup} (see {@link ReplicatedLookup}), {@code negativeDnsSeconds},
  * {@code ownClusterClient address directory member} (see {@link OwnClusterClient}),
  * {@code leave} (shuts down gracefully), {@code forgetful map}, {@code fill map entries valueBytes}, {@code clear map}, {@code right map valueBytes}, {@code show map},
  * {@code hold kind name from count} and {@code held kind name} (fill and show any structure), {@code put map key liveSeconds idleSeconds},
@@ -106,6 +109,18 @@ public final class TestMember {
                 return String.valueOf((runtime.totalMemory() - runtime.freeMemory()) / (double) runtime.maxMemory());
             case "stall":
                 return Stall.nextSnapshot(jet.getHazelcastInstance(), Long.parseLong(command[1]));
+            case "stallJob":
+                return Stall.untilReleased(jet.getHazelcastInstance(), command[1]);
+            case "releaseJob":
+                return Stall.release();
+            case "runs":
+                return String.valueOf(Stall.executionOf(jet.getHazelcastInstance(), command[1]) != null);
+            case "property":
+                return String.valueOf(System.setProperty(command[1], command[2]));
+            case "scaleUpDelay":
+                Object jetConfig = Config.class.getMethod("getJetConfig").invoke(jet.getHazelcastInstance().getConfig());
+                jetConfig.getClass().getMethod("setScaleUpDelayMillis", long.class).invoke(jetConfig, Long.parseLong(command[1]));
+                return "set";
             case "lateBackups":
                 return LateBackups.answer(jet, command[1]);
             case "ownClusterClient":

@@ -38,7 +38,8 @@ class DutyTest {
 
     private static String describe(Duty duty) {
         String newest = EngineVersion.TESTED.get(EngineVersion.TESTED.size() - 1);
-        return duty.switchName + ": " + (duty.oldestEngine == null ? "All" : duty.oldestEngine + " to " + newest);
+        String range = newest.equals(duty.oldestEngine) ? newest : duty.oldestEngine + " to " + newest;
+        return duty.switchName + ": " + (duty.oldestEngine == null ? "All" : range);
     }
 
     @ParameterizedTest

@@ -81,6 +81,30 @@ class DemotionTest {
         assertEquals(waited, member.now);
     }
 
+    @ParameterizedTest
+    @CsvSource({
+        "5.7.0, true, true, RUNNING, 60000",
+        "5.6.0, true, true, RUNNING, 2000",
+        "5.7.0, false, true, RUNNING, 2000",
+        "5.7.0, true, false, RUNNING, 2000",
+        "5.7.0, true, false, NOT_RUNNING, 12200",
+        "5.6.0, true, false, NOT_RUNNING, 22400"
+    })
+    void from57OnAnEmptyMemberWaitsForTheMasterInsteadOfTheJobs(
+            String engine, String isOn, boolean canMigrate, JobStatus status, long waited) throws Exception {
+        System.setProperty("hazelcast.internal.override.version", engine);
+        System.setProperty("jetoperator.earlyRestart", isOn);
+        member.releasedAt = 60_000;
+        member.canMigrate = canMigrate;
+        try {
+            demoteWithJob(() -> status);
+            assertEquals(waited, member.now);
+        } finally {
+            System.clearProperty("hazelcast.internal.override.version");
+            System.clearProperty("jetoperator.earlyRestart");
+        }
+    }
+
     @Test
     void theSwitchTurnsOffTheWaitToo() throws Exception {
         System.setProperty("jetoperator.demote", "false");

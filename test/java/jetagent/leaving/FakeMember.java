@@ -11,6 +11,7 @@ final class FakeMember implements LeavingMember {
     long now;
     boolean isRunning = true;
     boolean isLite;
+    boolean canMigrate = true;
     boolean isActive = true;
     boolean isSafe = true;
     boolean hasQuorum = true;
@@ -22,6 +23,7 @@ final class FakeMember implements LeavingMember {
     Runnable duringQuestion = () -> {};
     Runnable duringMeasurement = () -> {};
     Long migratedAt;
+    long releasedAt;
     private int knownSignaled;
 
     @Override
@@ -103,6 +105,11 @@ final class FakeMember implements LeavingMember {
     @Override
     public boolean migratePartitions() {
         migratedAt = now;
-        return true;
+        return canMigrate;
+    }
+
+    @Override
+    public boolean isReleasedByMaster() {
+        return now >= releasedAt;
     }
 }
