@@ -272,7 +272,7 @@ spec:
               properties:
                 replicas:
                   type: integer
-                  description: "Number of members: an odd number from 1 to 99, or 0 to stop the cluster. New members join all at once. Members leave one at a time, each only when all partition backups are in place. The operator remembers the size of a stopped cluster."
+                  description: "Number of members: an odd number from 1 to 99, or 0 to stop the cluster. New members join all at once. Members leave only when all partition backups are in place. The operator remembers the size of a stopped cluster."
                   default: 3
                   minimum: 0
                   maximum: 99
@@ -284,6 +284,12 @@ spec:
                   enum:
                     - Reject
                     - RoundUp
+                maxMembersLeaving:
+                  type: integer
+                  description: The most members that leave together in a scale-down. A group is also limited by the backup count or to one zone.
+                  minimum: 1
+                  maximum: 99
+                  format: int32
                 autoscaling:
                   type: object
                   description: Sizes the cluster for its jobs and data. It turns on monitoring.loadSignals and uses its window.

@@ -80,6 +80,7 @@ export const fullOnlyFiles = [
     "install/publish-release", // install/dockerfile
     "jobs/exact-results", // restarts/generated-jobs
     "jobs/kafka-records", // kafka/records
+    "lifecycle/groups", // engine/early-restart
     "lifecycle/manual-changes", // lifecycle/create-to-delete and desired/children
     "lifecycle/refused-by-kubernetes", // controller/namespace-limits
     "lifecycle/smallest-manifests", // lifecycle/main-story and install/upgrade

@@ -138,7 +138,7 @@ export const exemptionMutants: Record<ClusterExemption, Mutant> = {
   },
   newPodInOtherCluster: {
     name: "new pods that have joined are removed like those that have formed their own cluster",
-    caughtBy: "oneAtATime",
+    caughtBy: "backupsCoverGroup",
     plan: revertScaleUpAtOnce,
     faults: ["start-up splits"],
     workloads: [

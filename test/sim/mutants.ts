@@ -130,7 +130,7 @@ export const mutants: readonly Mutant[] = [
   },
   {
     name: "leaving members count as staying",
-    caughtBy: "oneAtATime",
+    caughtBy: "oneGroupAtATime",
     plan: mutateObservation(hideLeavingMembers),
     workloads: ["shrink by", "roll"],
   },
@@ -177,14 +177,26 @@ export const mutants: readonly Mutant[] = [
     workloads: ["for a pod in the middle and undo it"],
   },
   {
-    name: "a scale-down removes two members at once",
-    caughtBy: "oneAtATime",
-    plan: mutateEffect(twoAtOnce),
+    name: "a scale-down removes all surplus members at once",
+    caughtBy: "stayersAreQuorum",
+    plan: mutateEffect(allAtOnce),
     workloads: ["shrink by", "shrink, and"],
   },
   {
+    name: "a group is larger than the backup count",
+    caughtBy: "backupsCoverGroup",
+    plan: mutateEffect(allAtOnce),
+    workloads: ["shrink under jobs"],
+  },
+  {
+    name: "quorums are lowered before the group has left",
+    caughtBy: "jobQuorumIsMajority",
+    agent: { lowersQuorumsEarly: true },
+    workloads: ["shrink with two backups"],
+  },
+  {
     name: "a scale-down does not wait between members",
-    caughtBy: "oneAtATime",
+    caughtBy: "oneGroupAtATime",
     plan: mutateObservation(surplusIgnored),
     workloads: ["shrink by", "shrink, and"],
   },
@@ -226,7 +238,7 @@ export const mutants: readonly Mutant[] = [
     }),
     workloads: ["in a maintenance window"],
   },
-  { name: "a roll replaces all pods at once", caughtBy: "oneAtATime", plan: rollAll, workloads: ["roll"] },
+  { name: "a roll replaces all pods at once", caughtBy: "oneGroupAtATime", plan: rollAll, workloads: ["roll"] },
   {
     name: "a stop does not wait for PASSIVE",
     caughtBy: "stopOnlyWhenPassive",
@@ -387,11 +399,11 @@ export function revertScaleUpAtOnce(plan: Planner): Planner {
   };
 }
 
-function twoAtOnce(effect: Effect): Effect {
-  if (effect.kind !== "Scale" || effect.to !== effect.from - 1 || currentOperation(effect.ledger)?.kind !== "Shrink")
+function allAtOnce(effect: Effect): Effect {
+  if (effect.kind !== "Scale" || effect.to >= effect.from || currentOperation(effect.ledger)?.kind !== "Shrink")
     return effect;
   const { changing } = effect.ledger;
-  const to = Math.max(changing?.to ?? 0, effect.to - 1);
+  const to = changing?.to ?? effect.to;
   return { ...effect, to, ledger: { ...effect.ledger, ...(changing && { changing: { ...changing, replicas: to } }) } };
 }
 

@@ -72,6 +72,7 @@ export interface OperatorParts {
   readonly probePort?: PortProbe | undefined;
   readonly tls: TlsModel;
   readonly lag: Lag;
+  readonly agentVersion: number;
   readonly usage?: Usage | undefined;
   readonly hasSnapshotPatch: boolean;
   readonly caches: readonly string[];
@@ -221,7 +222,7 @@ export class OperatorProcess {
             }),
           },
           memory: (this.#parts.usage ?? new Usage()).memorySource({
-            version: 7,
+            version: this.#parts.agentVersion,
             jobClassesPatched: true,
             resultsPatched: true,
             snapshotsPatched: this.#parts.hasSnapshotPatch,

@@ -21,6 +21,7 @@ export const requiredCases: readonly string[] = [
   "effect: SuspendJob",
   "effect: ResumeJob",
   "effect: SetJobProtection",
+  "effect: LowerQuorums",
   "effect: AddFinalizer",
   "effect: RemoveFinalizer",
   "wait: PodsNotReady",

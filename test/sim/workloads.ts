@@ -65,6 +65,12 @@ const jobs = [submit("protected", { protected: true }, whenSteady), submit("plai
 /** A job whose snapshots are complete on four or more members, and lose entries on three. */
 const submitLargeJob = [submit("large", { protected: false, chunks: 3_500 }, whenSteady)];
 
+/** Members leave in groups only if the maps have the backups too. */
+export const withBackups = (backupCount: number) => ({
+  backupCount,
+  config: { hazelcast: { map: { default: { "backup-count": backupCount } } } },
+});
+
 export const workloads: readonly Workload[] = [
   { name: "form one", spec: { replicas: 1 }, acts: [] },
   { name: "form three", spec: { replicas: 3 }, acts: jobs },
@@ -225,8 +231,8 @@ export const workloads: readonly Workload[] = [
   },
   {
     name: "shrink with two backups",
-    spec: { replicas: 7, backupCount: 2 },
-    acts: [...jobs, edit({ replicas: 5 }, whenJobsRun)],
+    spec: { replicas: 7, ...withBackups(2) },
+    acts: [...jobs, edit({ replicas: 3 }, whenJobsRun)],
   },
   {
     name: "shrink, and no further",

@@ -330,6 +330,7 @@ export class World {
       tls: this.tls,
       lag,
       usage: this.options.usage,
+      agentVersion: this.engine.options.holdsMembers ? 8 : 7,
       hasSnapshotPatch: this.engine.options.hasSnapshotPatch,
       caches: this.engine.caches,
       plan: (observation) => this.#planned(name, observation),

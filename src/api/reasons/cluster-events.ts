@@ -44,6 +44,10 @@ export const eventReasons = {
   ChangeClusterState: { meaning: "The operator changed Hazelcast's cluster state for a stop or start." },
   SuspendJob: { meaning: "The operator suspended a job." },
   ResumeJob: { meaning: "The operator resumed a job." },
+  LowerQuorums: {
+    meaning:
+      "After a scale-down, the operator asked the master to lower the quorum of protected jobs without a restart.",
+  },
   SetJobProtection: {
     meaning: "The operator switched a job's split-brain protection off or on to refresh its quorum.",
     advice: "Do not resume the job yourself.",

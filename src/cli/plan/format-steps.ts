@@ -11,12 +11,13 @@ type Reason = ForecastStep["reason"];
 const sentences: { readonly [Of in Reason]?: (run: readonly ForecastStep[]) => string } = {
   CreateStatefulSet: (run) => (membersText(run) ? `starts ${membersText(run)}` : "creates the StatefulSet"),
   ScalingUp: (run) => `adds ${membersText(run)}`,
-  ScalingDown: (run) => `removes ${membersInOrder(run)}${oneAtATime(run)}`,
-  MemberReplaced: (run) => `replaces ${membersInOrder(run)}${oneAtATime(run)}`,
+  ScalingDown: (run) => `removes ${membersInOrder(run)}`,
+  MemberReplaced: (run) => `replaces ${membersInOrder(run)}`,
   SettingsChanged: () =>
     "changes the settings in place, without waiting for a maintenance window: no member or job restarts",
   SuspendJob: (run) => `suspends ${jobsText(run)}`,
   SetJobProtection: (run) => `sets how many members ${jobsText(run)} needs`,
+  LowerQuorums: () => "lowers the quorum of protected jobs, without restarting them",
   ResumeJob: (run) => `resumes ${jobsText(run)}`,
   BackupCompleted: (run) => `saves jobs, maps and other data to the archive, then stops ${membersText(run)} together`,
   Stopping: (run) =>
@@ -87,8 +88,11 @@ function groupConsecutiveSteps(steps: readonly ForecastStep[]): ForecastStep[][]
 
 const timeText = (millis: number) => new Date(millis).toISOString().replace(/:00\.000Z$/, "Z");
 
-const membersInOrder = (run: readonly ForecastStep[]) => run.flatMap(({ members }) => members).join(", then ");
-const oneAtATime = ({ length }: readonly ForecastStep[]) => (length > 1 ? ", one at a time" : "");
+function membersInOrder(run: readonly ForecastStep[]): string {
+  const groups = run.map(({ members }) => (members.length > 1 ? `${members.join(" and ")} together` : members.join()));
+  const isOneAtATime = run.length > 1 && run.every(({ members }) => members.length === 1);
+  return `${groups.join(", then ")}${isOneAtATime ? ", one at a time" : ""}`;
+}
 
 function membersText(run: readonly ForecastStep[]): string {
   return run

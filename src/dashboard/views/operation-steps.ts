@@ -15,7 +15,7 @@ const stepTitles: Readonly<Record<StepName, string>> = {
   Joining: "Start the members and wait until they hold their partitions",
   Withdrawing: "Remove the members that did not join",
   SuspendingJobs: "Suspend the jobs that need it",
-  Leaving: "Remove the members one at a time",
+  Leaving: "Remove the members",
   Replacing: "Replace the members one at a time",
   RefreshingQuorum: "Lower the quorum of protected jobs",
   Preparing: "Prepare the archive volume",

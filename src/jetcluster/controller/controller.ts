@@ -110,7 +110,7 @@ export function createJetClusterController(deps: JetClusterControllerDependencie
     client,
     observer,
     states,
-    engine: guardCommands(createEngineCommands(engine.rest, engine.jobs), deps.isLeader),
+    engine: guardCommands(createEngineCommands(engine.rest, engine.jobs, engine.termination), deps.isLeader),
     postToArchivePod: (...request) =>
       deps.isLeader() ? postToArchivePod(...request) : Promise.reject(new NotLeaderError("a restore")),
     children: createChildren(client, caches),

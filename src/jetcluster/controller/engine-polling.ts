@@ -117,6 +117,11 @@ export function pollDelayForResumedJobs(
     : undefined;
 }
 
+export function quorumsRequestedAt(state: EnginePollingState, size: number): Millis | undefined {
+  const [key = ""] = commandKeys({ kind: "LowerQuorums", size });
+  return state.commandsSentAt?.get(key);
+}
+
 export function resetEnginePolling(state: EnginePollingState): void {
   state.waitingSince = undefined;
   state.commandsSentAt = undefined;
@@ -137,6 +142,8 @@ function commandKeys(effect: Effect): string[] {
       return [`${effect.kind} ${effect.to}`];
     case "SetJobProtection":
       return [`${effect.kind} ${effect.job} ${effect.protection}`];
+    case "LowerQuorums":
+      return [`${effect.kind} ${effect.size}`];
     default:
       return targetJobIds(effect).map((job) => `${effect.kind} ${job}`);
   }

@@ -5,13 +5,13 @@ import { defaultTlsInvariants } from "./default-tls.ts";
 import { disruptOnlyWhenSafe } from "./disrupt-only-when-safe.ts";
 import { epochGrowsByOne } from "./epochs.ts";
 import { finishOnlyWhenComplete } from "./finish-only-when-safe.ts";
+import { groupInvariants } from "./groups.ts";
 import { inMaintenanceWindow } from "./in-maintenance-window.ts";
 import type { Invariant } from "./invariant.ts";
 import { jobQuorumIsMajority } from "./job-quorum-is-majority.ts";
 import { waitsForMerge } from "./merges.ts";
 import { networkInvariants } from "./network-policy.ts";
 import { noLossCausedByOperator } from "./no-loss-by-operator.ts";
-import { oneAtATime } from "./one-at-a-time.ts";
 import { oneMajority } from "./one-majority.ts";
 import { writesHavePreconditions } from "./preconditions.ts";
 import { promisedSaveSucceeds } from "./promised-save-succeeds.ts";
@@ -34,7 +34,7 @@ import { unsavedStateIsKept } from "./unsaved-job-state.ts";
 import { upgradeAccepted } from "./upgrade-accepted.ts";
 
 export const invariants: readonly Invariant[] = [
-  oneAtATime,
+  ...groupInvariants,
   disruptOnlyWhenSafe,
   noLossCausedByOperator,
   resumeOnQuorum,

@@ -20,28 +20,38 @@ export function demoteAndShutDown(engine: Engine, member: Member): void {
   }
   const step = stepsOf(engine, member, shutDown);
   const moveJobs = (subcluster: Subcluster) => {
-    if (!canRestartEarly(engine, member, subcluster)) return shutDown();
-    member.jobsMovedAt = engine.timeline.now;
-    subcluster.jobs.restartUnblocked();
-    engine.startJobs(subcluster);
-    const hasEnded = (now: Subcluster) => haveJobsStarted(now) || !leavesAloneAndSafely(member, now);
-    step(earlyRestartMillis, hasEnded, shutDown);
+    if (!restartJobsEarly(engine, member, subcluster)) return shutDown();
+    step(earlyRestartMillis, (now) => haveJobsStarted(now) || !isGroupEmpty(now), shutDown);
   };
+  const isReady = (subcluster: Subcluster) =>
+    haveJobsStarted(subcluster) && (!member.restartsJobsEarly || isGroupEmpty(subcluster));
   giveUpData(engine, member, step, (subcluster) =>
-    haveJobsStarted(subcluster) ? moveJobs(subcluster) : step(jobStartMillis, haveJobsStarted, moveJobs),
+    isReady(subcluster) ? moveJobs(subcluster) : step(jobStartMillis, isReady, moveJobs),
   );
 }
 
-function canRestartEarly({ options }: Engine, member: Member, subcluster: Subcluster): boolean {
+const isLeaving = ({ signaledAt, hasSigterm }: Member) => signaledAt !== undefined || hasSigterm === true;
+
+/** All members with a signal form one group. Returns whether the jobs restart without it. */
+function restartJobsEarly(engine: Engine, member: Member, subcluster: Subcluster): boolean {
+  if (member.jobsMovedAt !== undefined) return true;
+  const group = subcluster.members.filter(isLeaving);
+  for (const each of group) each.isInGroup ||= group.length > 1;
   const members = countDataMembers(subcluster);
-  const isNeeded = !options.agent?.ignoresQuorum && subcluster.jobs.all().some(({ quorum }) => quorum === members);
-  const isMaster = currentMaster(subcluster) === member;
-  return member.restartsJobsEarly && !isMaster && !isNeeded && leavesAloneAndSafely(member, subcluster);
+  const isNeeded = subcluster.jobs.all().some(({ quorum }) => quorum <= members && quorum > members - group.length);
+  const hasMaster = group.some((each) => each === currentMaster(subcluster));
+  if (!member.restartsJobsEarly || hasMaster || !isGroupEmpty(subcluster)) return false;
+  if (isNeeded && !engine.options.agent?.ignoresQuorum) return false;
+  for (const each of group) each.jobsMovedAt = engine.timeline.now;
+  if (engine.options.agent?.lowersQuorumsEarly) subcluster.jobs.lowerQuorums(members - group.length);
+  subcluster.jobs.restartUnblocked();
+  engine.startJobs(subcluster);
+  return true;
 }
 
-function leavesAloneAndSafely(member: Member, subcluster: Subcluster): boolean {
-  const stays = ({ signaledAt, hasSigterm }: Member) => signaledAt === undefined && !hasSigterm;
-  return isSafe(subcluster) && subcluster.members.every((other) => other === member || stays(other));
+function isGroupEmpty(subcluster: Subcluster): boolean {
+  const isEmpty = ({ givesUpData, phase }: Member) => givesUpData === true && phase === "joined";
+  return isSafe(subcluster) && subcluster.members.filter(isLeaving).every(isEmpty);
 }
 
 function haveJobsStarted(subcluster: Subcluster): boolean {
@@ -57,9 +67,8 @@ export function demoteByHand(engine: Engine, member: Member): void {
 
 function canDemote({ demotes, phase, subcluster, givesUpData }: Member): boolean {
   if (!demotes || phase !== "joined" || givesUpData || subcluster?.state !== "ACTIVE") return false;
-  return (
-    stayingMemberUuids(subcluster).length > 2 && subcluster.jobs.all().some(({ status }) => status !== "SUSPENDED")
-  );
+  const hasActiveJob = subcluster.jobs.all().some(({ status }) => status !== "SUSPENDED");
+  return stayingMemberUuids(subcluster).length > 2 && hasActiveJob;
 }
 
 type Next = (subcluster: Subcluster) => void;

@@ -145,7 +145,10 @@ export class Engine {
     const { jobs, members } = subcluster;
     const since = currentMaster(subcluster) === member ? undefined : withoutJobsSince(member);
     // An engine that restarts jobs early has no hanging jobs. The model keeps them in all other leaves, as the worse case.
-    if (members.some(({ jobsMovedAt }) => jobsMovedAt !== undefined)) jobs.interrupted("left", members.length, since);
+    const isInGroup =
+      member.restartsJobsEarly && (member.isInGroup || members.some((each) => each !== member && each.hasSigterm));
+    if (isInGroup || members.some(({ jobsMovedAt }) => jobsMovedAt !== undefined))
+      jobs.interrupted("left", members.length, since);
     else jobs.memberLeaves(member.podUid, members.length, since);
     // If no other member stays, or the cluster state forbids migrations, nothing can be handed over and the member
     // leaves at once. If no member stays, all others that wait to leave go too

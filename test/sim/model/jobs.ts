@@ -160,6 +160,10 @@ export class Jobs {
     }
   }
 
+  lowerQuorums(members: number): void {
+    for (const job of this.#jobs.values()) job.quorum = Math.min(job.quorum, quorumForMembers(members));
+  }
+
   /**
    * Handles a member's announcement that it is leaving. A job that has never run has no member that could request its
    * termination.

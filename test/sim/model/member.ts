@@ -29,6 +29,8 @@ export interface Member {
   readonly restartsJobsEarly: boolean;
   /** When the master stopped the jobs for that. Those that have started since do not use the member. */
   jobsMovedAt?: number;
+  /** Set if it has waited for other members with a signal, and shuts down together with them. */
+  isInGroup?: boolean;
   /** When the member began to wait for its release. `hasSigterm` is set when that wait ends. */
   signaledAt?: number;
   /** The members that this one has seen with a signal during that wait. */

@@ -9,6 +9,7 @@ import type { RestFaults } from "./engine-rest.ts";
 import { decideLeave, type LeaveAction } from "./leave-decision.ts";
 import type { Member } from "./member.ts";
 import { isAlive, isInCluster, isLite } from "./member.ts";
+import { countDataMembers, currentMaster } from "./subcluster.ts";
 
 /** Faulty rules of the agent, which serve as mutants. */
 export interface AgentMutation {
@@ -18,6 +19,10 @@ export interface AgentMutation {
   readonly ignoresDeadline?: boolean;
   /** A job restarts before a leave although it needs that member for its quorum. */
   readonly ignoresQuorum?: boolean;
+  /** The master ignores the request to lower the jobs' quorums. */
+  readonly keepsQuorums?: boolean;
+  /** The master lowers them as it restarts the jobs, while the empty members are still present. */
+  readonly lowersQuorumsEarly?: boolean;
 }
 
 const limitMillis = 600_000;
@@ -67,7 +72,14 @@ export function createSimTermination(engine: Engine, faults: RestFaults): Termin
   return {
     // The model has no restart for a new member that this could postpone.
     postponeRescale: async () => undefined,
-    lowerQuorums: async () => known(false),
+    async lowerQuorums({ address: { host } }, dataMembers) {
+      const subcluster = engine.subclusters.find((each) => currentMaster(each)?.address === host);
+      if (!subcluster || faults.unanswered() || !engine.network.reachedByOperator(host))
+        return unknown("NoAnswer", "no answer");
+      if (engine.options.agent?.keepsQuorums) return known(false);
+      if (countDataMembers(subcluster) === dataMembers) subcluster.jobs.lowerQuorums(dataMembers);
+      return known(true);
+    },
     async instruct({ address: { host }, handoverInMillis = Number.POSITIVE_INFINITY }, kind) {
       if (!engine.options.holdsMembers) return known(false);
       const member = engine.members.find((each) => each.address === host && isInCluster(each));

@@ -85,8 +85,7 @@ export const spec = z
       .default(3)
       .describe(
         "Number of members: an odd number from 1 to 99, or 0 to stop the cluster. " +
-          "New members join all at once. Members leave one at a time, " +
-          "each only when all partition backups are in place. The operator remembers the size of a stopped cluster.",
+          "New members join all at once. Members leave only when all partition backups are in place. The operator remembers the size of a stopped cluster.",
       ),
     evenReplicas: z
       .enum(["Reject", "RoundUp"])
@@ -95,6 +94,14 @@ export const spec = z
         "How an even number of replicas is handled. Reject refuses it. RoundUp runs one more member, " +
           "which is useful with autoscalers; status.replicas shows the resulting number.",
       ),
+    maxMembersLeaving: z
+      .int()
+      .min(1)
+      .max(maxReplicas)
+      .describe(
+        "The most members that leave together in a scale-down. A group is also limited by the backup count or to one zone.",
+      )
+      .exactOptional(),
     autoscaling: autoscaling.exactOptional(),
     suspend: z
       .boolean()

@@ -66,10 +66,12 @@ export async function execute(
   planned: Preconditions,
   execution: ExecutionContext,
 ): Promise<ExecutionResult> {
-  const now = execution.observeAgain();
-  const current = capturePreconditions(clusterContext(now));
-  requireUnchanged(planned, current);
-  if (removesMembers(effect)) requirePodsStillReady(planned, current);
+  const now = observeUnchanged(effect, planned, execution);
+  if (effect.kind === "Scale" && effect.isGroup) {
+    const group = now.pods.filter(({ ordinal }) => ordinal >= effect.to);
+    await execution.engine.announceGroup(now, group, execution.signal);
+    observeUnchanged(effect, planned, execution);
+  }
   switch (effect.kind) {
     case "CreateStatefulSet": {
       const body = execution.newStatefulSet(effect.replicas, writeLedger(effect.ledger));
@@ -124,12 +126,23 @@ export async function execute(
   }
 }
 
+function observeUnchanged(effect: Effect, planned: Preconditions, execution: ExecutionContext): Observation {
+  const now = execution.observeAgain();
+  const current = capturePreconditions(clusterContext(now));
+  requireUnchanged(planned, current);
+  if (removesMembers(effect)) requirePodsStillReady(planned, current);
+  return now;
+}
+
 /** The pod of an upload only reads the volume, so the next Job need not wait for it, even if its node is lost. */
 function jobPropagation({ archive }: Observation, uid: string): "Foreground" | "Background" {
   return archive?.work?.uid === uid && isUpload(archive.work) ? "Background" : "Foreground";
 }
 
-type EngineEffect = Extract<Effect, { kind: "ChangeClusterState" | "SuspendJob" | "ResumeJob" | "SetJobProtection" }>;
+type EngineEffect = Extract<
+  Effect,
+  { kind: "ChangeClusterState" | "SuspendJob" | "ResumeJob" | "SetJobProtection" | "LowerQuorums" }
+>;
 
 async function sendEngineCommand(
   effect: EngineEffect,
@@ -147,6 +160,8 @@ async function sendEngineCommand(
       return allSettled((effect.others ?? []).map((job) => engine.resumeJob(now, job, signal)));
     case "SetJobProtection":
       return engine.setProtection(now, effect.job, effect.protection, signal);
+    case "LowerQuorums":
+      return engine.lowerQuorums(now, effect.size, signal);
     default:
       return effect satisfies never;
   }

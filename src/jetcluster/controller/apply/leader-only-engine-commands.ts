@@ -28,6 +28,14 @@ export function guardCommands(engine: EngineCommands, mayCommand: () => boolean)
       requireLeadership(`protection of job ${job} ${to}`);
       await engine.setProtection(observation, job, to, signal);
     },
+    async lowerQuorums(observation, size, signal) {
+      requireLeadership(`quorums for ${size} members`);
+      await engine.lowerQuorums(observation, size, signal);
+    },
+    async announceGroup(observation, group, signal) {
+      requireLeadership("the announcement of a group");
+      await engine.announceGroup(observation, group, signal);
+    },
     contradicting: (observation, state, signal) => engine.contradicting(observation, state, signal),
   };
 }

@@ -1,4 +1,5 @@
 import { port } from "../../../api/jetcluster/labels-annotations-and-names.ts";
+import type { TerminationClient } from "../../../engine/instruct-terminating-member.ts";
 import type { EngineJobs } from "../../../engine/jobs/client.ts";
 import type { Answer } from "../../../engine/known-or-unknown.ts";
 import type { EngineRest } from "../../../engine/rest/client.ts";
@@ -6,6 +7,7 @@ import { WriteRejectedError } from "../../../runtime/rejected-write-backoff.ts";
 import { clusterContext } from "../../core/model/cluster-context.ts";
 import { isJoining, memberIp } from "../../core/model/membership/group-members-by-view.ts";
 import type { ClusterState, KnownMember } from "../../core/model/membership/member-facts.ts";
+import { findMasterPod } from "../../core/model/membership/member-of-pod.ts";
 import type { Observation } from "../../core/model/observation.ts";
 import type { PodFacts } from "../../core/model/pods/pod-facts.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
@@ -31,6 +33,10 @@ export interface EngineCommands {
   ): Promise<void>;
   resumeJob(observation: Observation, job: string, signal: AbortSignal): Promise<void>;
   setProtection(observation: Observation, job: string, to: "On" | "Off", signal: AbortSignal): Promise<void>;
+  /** Does not fail without an answer, because the planner then falls back to suspending the jobs. */
+  lowerQuorums(observation: Observation, size: number, signal: AbortSignal): Promise<void>;
+  /** Releases the members before their pods are deleted, because several that get no instruction skip the demotion. */
+  announceGroup(observation: Observation, group: readonly PodFacts[], signal: AbortSignal): Promise<void>;
   /**
    * A read-only query. Returns the pods whose members currently report a different cluster state or do not respond.
    * Pods that are not members are excluded.
@@ -55,7 +61,7 @@ export class CommandRejectedError extends WriteRejectedError {
   }
 }
 
-export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): EngineCommands {
+export function createEngineCommands(rest: EngineRest, jobs: EngineJobs, agents: TerminationClient): EngineCommands {
   return {
     async changeState(observation, to, signal) {
       // Prefer a member that is not in the target state yet, because each side of a split has its own cluster state.
@@ -86,6 +92,17 @@ export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): Engine
         await jobs.setProtection(selectCommandTarget(observation), job, to, signal),
       );
     },
+    async lowerQuorums(observation, size, signal) {
+      const master = findMasterPod(clusterContext(observation));
+      if (master) await agents.lowerQuorums(agentIn(observation, master), size, signal);
+    },
+    async announceGroup(observation, group, signal) {
+      const announce = async (pod: PodFacts) => {
+        const answer = await agents.instruct(agentIn(observation, pod), "allow", signal);
+        if (!answer.known) throw new EngineUnreachableError(`the release of ${pod.name}`, answer.reason);
+      };
+      await Promise.all(group.map(announce));
+    },
     async contradicting(observation, state, signal) {
       const context = clusterContext(observation);
       const slots = context.podSlots.filter((slot) => !isExcludedFromSave(slot, context));
@@ -101,6 +118,10 @@ export function createEngineCommands(rest: EngineRest, jobs: EngineJobs): Engine
         .map((each) => `${each.pod.name} reports ${each.state}`);
     },
   };
+}
+
+function agentIn(observation: Observation, { address: host = "" }: PodFacts) {
+  return { address: { host, port: port.member }, clusterName: runningClusterName(observation) };
 }
 
 function joinedMembers(observation: Observation): KnownMember[] {

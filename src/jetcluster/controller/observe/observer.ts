@@ -17,6 +17,7 @@ import type { Observation } from "../../core/model/observation.ts";
 import { observedLedger, runningEngine } from "../../core/model/observed-ledger.ts";
 import { runningClusterName } from "../../core/model/spec/stop-or-restart-needed.ts";
 import { defaultTlsOrigin } from "../../core/model/tls/default-tls.ts";
+import { quorumsRequestedAt } from "../engine-polling.ts";
 import { unreadableKinds } from "../informer-caches.ts";
 import type { NamespaceLimitsSource } from "../limits/read-namespace-limits.ts";
 import type { LoadRequest, LoadSource } from "../load/sample-job-load.ts";
@@ -187,6 +188,7 @@ async function observeCluster(
     ...(isAnyPending(pending) ? readCaches(deps, state, cluster) : cachedAfterQueries),
     ...responses,
     cpu: state.loadSampler?.cpuPoints,
+    quorumsRequestedAt: quorumsRequestedAt(state, cached.statefulSet?.replicas ?? 0),
     markers,
     memberSettings,
     deletedMembers,

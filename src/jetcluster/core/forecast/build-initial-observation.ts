@@ -75,6 +75,7 @@ export function buildInitialObservation(
     cluster,
     archiveProgress: undefined,
     stateSize: undefined,
+    assumesConfiguredBackups: findCondition({ status }, "MinorityLossSafe")?.reason !== "DataHasFewerBackups",
     memory: { usage: status?.memory },
     members: membersFromStatus(cluster, pods),
     jobs: pods.length === 0 ? undefined : jobsFromStatus(cluster, ledger),

@@ -1,6 +1,7 @@
 import { childNames, finalizer } from "../../../api/jetcluster/labels-annotations-and-names.ts";
 import { mapStoresFromSpec } from "../../../api/jetcluster/maps/detect-map-stores.ts";
 import { keepsStateOnMemberVolumes } from "../../../api/jetcluster/spec/lossless-restart.ts";
+import { majorityOf } from "../../../hazelcast/majority-arithmetic.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { writeLedger } from "../ledger/ledger-annotation.ts";
 import type { ArchiveJobFacts } from "../model/archive/archive-pvc-and-job-types.ts";
@@ -53,6 +54,10 @@ export function applyEffect(observation: Observation, effect: Effect): Observati
     case "SetJobProtection":
       return mapJobs(observation, (job) =>
         job.id === effect.job ? withProtection(job, effect.protection, observation.members.length) : job,
+      );
+    case "LowerQuorums":
+      return mapJobs(observation, (job) =>
+        job.quorum ? { ...job, quorum: Math.min(job.quorum, majorityOf(effect.size)) } : job,
       );
     case "CreateArchiveJob":
       return withArchiveJob(observation, newArchiveJob(observation, archiveRunId(effect.run.kind, effect.run.nonce)));

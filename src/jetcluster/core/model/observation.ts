@@ -43,6 +43,8 @@ export interface Observation {
    * the first query, and if nothing needs it.
    */
   readonly stateSize: StateSizeFacts | undefined;
+  /** Set by a forecast, which cannot ask the members whether any data has fewer partition backups than the spec says. */
+  readonly assumesConfiguredBackups?: boolean;
   /** How much of the members' heaps is in use. */
   readonly memory?: MemoryFacts | undefined;
   /** The state of the partition markers. Undefined until the current members have been connected and safe. */
@@ -55,6 +57,8 @@ export interface Observation {
   readonly tlsRefusal?: string | undefined;
   /** The UIDs of the terminating pods whose members wait for a save. */
   readonly heldPods?: readonly string[] | undefined;
+  /** When this process asked the master to lower the jobs' quorums for the present replicas. */
+  readonly quorumsRequestedAt?: Millis | undefined;
   /** The recent load of the jobs. Undefined without load signals. */
   readonly load?: LoadFacts | undefined;
   /** The recent CPU use of the members, oldest first. Undefined without `spec.autoscaling`. */

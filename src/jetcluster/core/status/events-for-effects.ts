@@ -32,6 +32,7 @@ const reasonByEffectKind: {
   SuspendJob: () => "SuspendJob",
   ResumeJob: () => "ResumeJob",
   SetJobProtection: () => "SetJobProtection",
+  LowerQuorums: () => "LowerQuorums",
   CreateArchiveJob: ({ run }) => {
     if (run.kind === "image" || run.kind === "upload") return undefined;
     return run.kind === "save" || run.kind === "backup" ? "BackupStarted" : "RestoreStarted";

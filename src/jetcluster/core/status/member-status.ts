@@ -17,9 +17,7 @@ export function memberStatuses(assessment: Assessment): MemberStatus[] {
     const facts = assessment.context.members.find((m) => m.podUid === pod.uid);
     const zone = placementInUse(pod, "zone");
     const publicAddress = placementInUse(pod, "public-address");
-    // A restart of the operator forgets the measurement, but the same member still has the same agent.
-    const earlier = assessment.context.cluster.status?.members?.find(({ uuid }) => facts?.known && uuid === facts.uuid);
-    const agentVersion = workingAgentVersion(assessment.context, pod) ?? earlier?.agentVersion;
+    const agentVersion = workingAgentVersion(assessment.context, pod);
     return {
       pod: pod.name,
       ...(pod.address !== undefined && { address: pod.address }),

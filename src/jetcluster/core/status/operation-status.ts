@@ -64,7 +64,7 @@ function operationStep({ context, ledger, step }: Assessment, running: CurrentOp
 function stepOfEffect(effect: Effect, { suspended }: MembershipChange): OperationStep | undefined {
   const listsJobs = !suspended && effect.kind === "WriteLedger" && effect.ledger.changing?.suspended;
   if (effect.kind === "SuspendJob" || listsJobs) return "SuspendingJobs";
-  if (effect.kind === "SetJobProtection") return "RefreshingQuorum";
+  if (effect.kind === "SetJobProtection" || effect.kind === "LowerQuorums") return "RefreshingQuorum";
   const endsAfterResuming = suspended && effect.kind === "WriteLedger" && !effect.ledger.changing;
   return effect.kind === "ResumeJob" || endsAfterResuming ? "ResumingJobs" : undefined;
 }

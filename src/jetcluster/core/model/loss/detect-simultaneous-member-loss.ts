@@ -67,7 +67,10 @@ export function tooManyMissing(context: LedgerContext): string | undefined {
   return `${size - view.length} of ${size} members were missing at once (seen ${observationTime(context)}), ${formatFewBackups(backupCount)}`;
 }
 
-/** Returns the number of members that the operator is removing. Such a member hands over its data before it leaves. */
+/**
+ * Returns how many missing members are excused, because the operator removes them and they hand over their data first. The
+ * callers leave out the pods above the replicas, so a scale-down's group needs no allowance for its size.
+ */
 function gracefulLeaveCount({ changing, formedSize = 0 }: Pick<Ledger, "changing" | "formedSize">): number {
   if (!changing || changing.replicas > formedSize) return 0;
   return changing.replicas < formedSize || changing.rollout ? 1 : 0;
@@ -113,9 +116,9 @@ function replacedAtOnce(context: LedgerContext): string | undefined {
   const gone = membersMissingFrom(view, members);
   if (copiesLostWith(gone, ledger) <= backupCount || gone.length === members.length) return undefined;
   const known = view.map(({ uuid, address }) => ({ address: memberIp(address), isFresh: !members.includes(uuid) }));
-  // A ready pod that is in no view may be on another side of a split. Pods that a scale-up adds replace no member.
+  // A ready pod that is in no view may be on another side of a split. Pods that scaling adds or removes replace no member.
   const starts = context.pods
-    .filter(({ ordinal }) => !changing || ordinal < formedSize)
+    .filter(({ ordinal }) => !changing || ordinal < Math.min(formedSize, changing.replicas))
     .filter(({ address, ready }) => known.find((member) => member.address === address)?.isFresh ?? !ready)
     .map(({ startedAt, createdAt }) => startedAt ?? createdAt);
   const together = Math.max(

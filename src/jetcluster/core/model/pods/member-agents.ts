@@ -3,6 +3,7 @@
 import { keepsStateOnMemberVolumes } from "../../../../api/jetcluster/spec/lossless-restart.ts";
 import type { AgentReport } from "../../../../hazelcast/heap-sample.ts";
 import type { ClusterContext } from "../cluster-context.ts";
+import { findMasterPod, memberOfPod } from "../membership/member-of-pod.ts";
 import type { Observation } from "../observation.ts";
 import { runningEngine } from "../observed-ledger.ts";
 import type { PodFacts } from "./pod-facts.ts";
@@ -15,6 +16,9 @@ export const minimumAgent = { version: 5, release: "0.7.0" } as const;
 
 /** The first `VERSION` of AgentMetrics.java that reads only committed records. Later ones add features, which have their own checks. */
 export const committedReadsAgentVersion = 6;
+
+/** The first `VERSION` that lets members leave together, and that lowers a job's quorum without a restart. */
+const groupsAgentVersion = 8;
 
 type Facts = Pick<Observation, "pods" | "memory">;
 
@@ -41,7 +45,20 @@ export function lacksJobClassesPatch(context: ClusterContext, pod: PodFacts): bo
 export function workingAgentVersion(context: ClusterContext, pod: PodFacts): number | undefined {
   if (keepsStateOnMemberVolumes(context)) return 0;
   const agent = agentOf(context, pod);
-  return agent && (agent.resultsPatched ? (agent.version ?? 0) : 0);
+  if (agent) return agent.resultsPatched ? (agent.version ?? 0) : 0;
+  // A restart of the operator forgets the measurement, but the same member still has the same agent.
+  const member = memberOfPod(context, pod);
+  return context.cluster.status?.members?.find(({ uuid }) => member?.known && uuid === member.uuid)?.agentVersion;
+}
+
+/** The work is done by the leaving members and the master. Any other member may be too new to have been measured. */
+export function agentsSupportGroups(context: ClusterContext, leaving: readonly PodFacts[]): boolean {
+  const master = findMasterPod(context);
+  const isCapable = (pod: PodFacts) => {
+    const version = workingAgentVersion(context, pod);
+    return version === undefined ? pod !== master && !leaving.includes(pod) : version >= groupsAgentVersion;
+  };
+  return runningEngine(context).earlyRestart && master !== undefined && context.pods.every(isCapable);
 }
 
 /** Whether a member is known to lack the corrections of Kafka's default settings. HotRestart mode has no agent. */

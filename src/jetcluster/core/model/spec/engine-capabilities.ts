@@ -21,6 +21,8 @@ export interface Engine {
   readonly jobConfigUpdate: boolean;
   /** From 5.4, a member can hand over its partitions while jobs keep running. */
   readonly demotion: boolean;
+  /** From 5.7, the agent can restart the jobs before members leave, so that several can leave with one restart. */
+  readonly earlyRestart: boolean;
 }
 
 /** The default for `spec.version`. It is resolved once and then kept in the ledger. */
@@ -51,6 +53,7 @@ export function engineCapabilities(version: string, edition: Engine["edition"]):
     settingsInPlace: platform && minor >= 2,
     jobConfigUpdate: platform && minor >= 3,
     demotion: platform && minor >= 4,
+    earlyRestart: platform && minor >= 7,
   };
 }
 

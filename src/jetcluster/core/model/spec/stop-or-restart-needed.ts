@@ -74,7 +74,7 @@ function sharedSettingsChanged({ statefulSet, restartHash, sharedChanges }: Obse
  * does not rejoin the CP subsystem. When the last original member leaves, the subsystem is gone and its data structures
  * never respond again (observed on real engines). Members that start together form a new one.
  */
-function usesCpSubsystem({ cluster }: Observation): boolean {
+export function usesCpSubsystem({ cluster }: Observation): boolean {
   const consensus = cluster.spec.config?.hazelcast?.["cp-subsystem"];
   const count = typeof consensus === "object" && consensus !== null && "cp-member-count" in consensus;
   return count && Number(consensus["cp-member-count"]) > 0;

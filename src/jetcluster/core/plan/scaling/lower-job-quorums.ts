@@ -1,9 +1,13 @@
+import { majorityOf } from "../../../../hazelcast/majority-arithmetic.ts";
+import type { Millis } from "../../../../lib/millis.ts";
 import { suspendedJobs } from "../../ledger/ledger.ts";
 import { recordMembershipChange } from "../../ledger/transitions.ts";
+import { noActionNeeded } from "../../messages/common-remedies.ts";
 import type { LedgerContext } from "../../model/cluster-context.ts";
-import { jobById, jobsNeedingMoreThanMajority, startingJobs } from "../../model/jobs/job-status-queries.ts";
+import { jobById, jobsNeedingMoreThanMajority, nameAndId, startingJobs } from "../../model/jobs/job-status-queries.ts";
 import { observationTime } from "../../model/observation.ts";
 import { runningEngine } from "../../model/observed-ledger.ts";
+import { agentsSupportGroups } from "../../model/pods/member-agents.ts";
 import { nextWindow } from "../../model/spec/maintenance-windows.ts";
 import { healthy } from "../checks/cluster-health.ts";
 import { firstBlocker } from "../checks/gates.ts";
@@ -11,7 +15,7 @@ import { snapshotsComplete } from "../checks/job-snapshots-complete.ts";
 import { jobsKnown, jobsStarted } from "../checks/job-status-and-quorum.ts";
 import { jobsToSuspend, restartsCleanly } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
-import { type Step, waitOrBlocked } from "../step/step.ts";
+import { type Step, waitFor, waitOrBlocked } from "../step/step.ts";
 
 /**
  * Lowers the quorum of protected jobs that an earlier scale-down left too high, once `jobs.quorumRefresh` is Automatic.
@@ -33,7 +37,33 @@ export function refreshQuorumsAfterScaleDown(context: LedgerContext): Step | und
     (job) => !isListed(context, job.id) && (job.isRecovering || starting.includes(job)),
   );
   const blocker = firstBlocker(context, isRestarting ? [jobsStarted] : [jobsKnown]);
-  return blocker ? waitOrBlocked(blocker) : listJobsForRefresh(context);
+  return blocker ? waitOrBlocked(blocker) : (lowerWithoutRestart(context) ?? listJobsForRefresh(context));
+}
+
+/** The agent needs only a moment. A quorum that is still too high after this time is lowered by a suspension. */
+const agentMillis: Millis = 5_000;
+
+/** The caller has checked that the removed pods are gone, so that no other side of a split can reach the lower quorum. */
+function lowerWithoutRestart(context: LedgerContext): Step | undefined {
+  const { replicas: size, quorumsRequestedAt, now } = context;
+  const jobs = jobsNeedingMoreThanMajority(context, size).filter(
+    ({ id, status }) => status !== "SUSPENDED" && !isListed(context, id),
+  );
+  if (jobs.length === 0 || !agentsSupportGroups(context, [])) return undefined;
+  const names = jobs.map(nameAndId).join(", ");
+  if (quorumsRequestedAt === undefined)
+    return planEffect(
+      context,
+      { kind: "LowerQuorums", size },
+      `lowering the quorum of ${names} to ${majorityOf(size)}`,
+    );
+  if (Math.abs(now - quorumsRequestedAt) >= agentMillis) return undefined;
+  return waitFor({
+    check: "JobMoving",
+    observed: `the quorum of ${names} is being lowered`,
+    needed: `a quorum of ${majorityOf(size)}`,
+    remedies: [noActionNeeded],
+  });
 }
 
 function listJobsForRefresh(context: LedgerContext): Step | undefined {

@@ -24,10 +24,11 @@ import { noLossDuringChange } from "../checks/unacknowledged-data-loss.ts";
 import { jobsToSuspendForScaleDown, suspendBeforeMemberLeaves } from "../jobs/suspend-and-resume-for-operation.ts";
 import { planEffect } from "../step/build-effect-step.ts";
 import { type Step, waitOrBlocked } from "../step/step.ts";
+import { backupCountsKnown, countMembersToRemove } from "./choose-leaving-group.ts";
 
 /**
- * Removes the member with the highest ordinal, then waits until all partition backups are restored. Removing members in
- * quick succession can exhaust memory or lose data.
+ * Removes a group of members with the highest ordinals, then waits until all partition backups are restored. Removing
+ * groups in quick succession can exhaust memory or lose data.
  * @returns undefined if some members have already left and a job or the data needs the rest. Only the user can resolve
  * that, which may take long, so the jobs that were suspended for the scale-down are resumed in the meantime. The same
  * applies while a suspicion keeps the master from leaving, which a later rule reports.
@@ -53,6 +54,7 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
     fitsAfterScaleDown(desiredSize),
     noUnsavedJobState,
     evictionsBlocked,
+    backupCountsKnown,
   ];
   const blocker = firstBlocker(context, gates);
   const needsAllMembers = blocker?.check === "JobsWouldStrand" || blocker?.check === "NotEnoughMemory";
@@ -62,15 +64,26 @@ export function scaleDown(context: LedgerContext, desiredSize: number): Step | u
   const suspension = suspendBeforeMemberLeaves(context, { jobs, size: desiredSize, accepted });
   if (suspension) return suspension;
   const starting = firstBlocker(context, [jobsStarted]);
-  if (starting) return waitOrBlocked(starting);
+  return starting ? waitOrBlocked(starting) : removeGroup(context, desiredSize, accepted);
+}
+
+function removeGroup(context: LedgerContext, desiredSize: number, accepted: string | undefined): Step {
+  const size = context.replicas;
+  const replicas = size - countMembersToRemove(context, desiredSize);
   const next = recordMembershipChange(
     context.ledger,
-    { replicas: size - 1, to: desiredSize },
+    { replicas, to: desiredSize },
     observationTime(context),
     accepted,
   );
-  const message = `scaling down from ${size} to ${formatCount(desiredSize, "member")}: member ${size - 1} leaves`;
-  return planEffect(context, { kind: "Scale", from: size, to: size - 1, ledger: next }, message);
+  const isGroup = replicas < size - 1;
+  const leaving = isGroup ? `members ${replicas} to ${size - 1} leave` : `member ${replicas} leaves`;
+  const message = `scaling down from ${size} to ${formatCount(desiredSize, "member")}: ${leaving}`;
+  return planEffect(
+    context,
+    { kind: "Scale", from: size, to: replicas, ledger: next, ...(isGroup && { isGroup }) },
+    message,
+  );
 }
 
 /**

@@ -72,6 +72,7 @@ export function effectTarget(effect: Effect, name: string): string {
     case "SuspendJob":
     case "ResumeJob":
     case "SetJobProtection":
+    case "LowerQuorums":
       return `Engine/${name}`;
     case "CreateArchiveJob":
     case "BeginRestore":

@@ -34,6 +34,7 @@ export type Effect =
   /**
    * Writes replicas and ledger in one patch, conditional on the UID, the old ledger and the old replicas.
    * `requiredState` is the cluster state that every member must still report when it is queried right before the write.
+   * With `isGroup`, several members of a running cluster leave together.
    */
   | {
       readonly kind: "Scale";
@@ -41,6 +42,7 @@ export type Effect =
       readonly to: number;
       readonly ledger: Ledger;
       readonly requiredState?: ClusterState;
+      readonly isGroup?: true;
     }
   /** With `settings`, the same patch replaces their record, and leaves the template as it is. A `specHash` commits the spec's settings. */
   | {
@@ -68,6 +70,8 @@ export type Effect =
   /** Resumes `job` and, once the engine has accepted that, all `others` at the same time. */
   | { readonly kind: "ResumeJob"; readonly job: string; readonly others?: readonly string[] }
   | { readonly kind: "SetJobProtection"; readonly job: string; readonly protection: "On" | "Off" }
+  /** Asks the master's agent to lower the quorum of all protected jobs to a majority of `size`, without a restart. */
+  | { readonly kind: "LowerQuorums"; readonly size: number }
   /** Creates the Kubernetes Job that saves to the archive volume or restores from it. */
   | ({ readonly kind: "CreateArchiveJob" } & ArchiveAttempt)
   /**

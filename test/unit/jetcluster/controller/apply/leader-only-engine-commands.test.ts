@@ -12,6 +12,8 @@ const commands: Record<string, (engine: EngineCommands) => Promise<void>> = {
   suspendJob: (engine) => engine.suspendJob(observation, { job: "p" }, signal),
   resumeJob: (engine) => engine.resumeJob(observation, "p", signal),
   setProtection: (engine) => engine.setProtection(observation, "p", "On", signal),
+  announceGroup: (engine) => engine.announceGroup(observation, [], signal),
+  lowerQuorums: (engine) => engine.lowerQuorums(observation, 3, signal),
 };
 
 describe.each(Object.entries(commands))("%s", (name, send) => {
@@ -34,6 +36,8 @@ function recordingCommands(sent: string[]): EngineCommands {
     suspendJob: async () => void sent.push("suspendJob"),
     resumeJob: async () => void sent.push("resumeJob"),
     setProtection: async () => void sent.push("setProtection"),
+    lowerQuorums: async () => void sent.push("lowerQuorums"),
+    announceGroup: async () => void sent.push("announceGroup"),
     contradicting: async () => [],
   };
 }

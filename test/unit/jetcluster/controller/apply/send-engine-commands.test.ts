@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import type { TerminationClient } from "../../../../../src/engine/instruct-terminating-member.ts";
 import type { EngineJobs } from "../../../../../src/engine/jobs/client.ts";
 import { type Answer, known, unknown } from "../../../../../src/engine/known-or-unknown.ts";
 import type { EngineRest, MemberAddress, MemberHealth } from "../../../../../src/engine/rest/client.ts";
@@ -11,12 +12,13 @@ import { naming } from "../../../../naming.ts";
 import { addressAt, now, observe } from "../../core/observation-fixture.ts";
 
 const { signal } = new AbortController();
+const agents = { instruct: async () => unknown("NoAnswer", "timeout") } as unknown as TerminationClient;
 const health = { nodeState: "ACTIVE", clusterSafe: true, migrationQueueSize: 0, clusterSize: 3 } as const;
 
 /** Requests the state PASSIVE from members that give this response. */
 function requestPassive(response: Awaited<ReturnType<EngineRest["changeState"]>>): Promise<void> {
   const rest = { changeState: async () => response } as unknown as EngineRest;
-  return createEngineCommands(rest, {} as EngineJobs).changeState(observe({ size: 3 }), "PASSIVE", signal);
+  return createEngineCommands(rest, {} as EngineJobs, agents).changeState(observe({ size: 3 }), "PASSIVE", signal);
 }
 
 const refused: Answer<never> = unknown("Refused", "status 500, member x refuses");
@@ -37,14 +39,24 @@ test("reports a rejected state change with the engine's message, and records it 
 test("reports a rejected job command, and retries one that got no response", async () => {
   const resume = (response: Answer<never>) => {
     const jobs = { resume: async () => response } as unknown as EngineJobs;
-    return createEngineCommands({} as EngineRest, jobs).resumeJob(observe({ size: 3 }), "r", signal);
+    return createEngineCommands({} as EngineRest, jobs, agents).resumeJob(observe({ size: 3 }), "r", signal);
   };
   await expect(resume(unknown("Refused", "Job r not yet discovered"))).rejects.toThrow(CommandRejectedError);
   await expect(resume(unknown("NoAnswer", "connection refused"))).rejects.not.toThrow(CommandRejectedError);
 });
 
+test("fails before the pods of a group are deleted if a member does not confirm its release", async () => {
+  const observation = observe({ size: 5 });
+  const commands = createEngineCommands({} as EngineRest, {} as EngineJobs, agents);
+  await expect(commands.announceGroup(observation, observation.pods.slice(3), signal)).rejects.toThrow("orders-3");
+});
+
 test("records which job the engine refused to suspend", async () => {
-  const commands = createEngineCommands({} as EngineRest, { suspend: async () => refused } as unknown as EngineJobs);
+  const commands = createEngineCommands(
+    {} as EngineRest,
+    { suspend: async () => refused } as unknown as EngineJobs,
+    agents,
+  );
   const writes = createRejectedWrites(() => undefined).begin("effect", { now: 0, generation: 1 });
   await writes.attempt({ object: "Engine/orders" }, () =>
     commands.suspendJob(observe({ size: 3 }), { job: "r" }, signal),
@@ -67,7 +79,7 @@ test("checks that every member still reports PASSIVE, skips a pod that is not a 
   const rest = { health: async ({ host }: MemberAddress) => responses[host] } as unknown as EngineRest;
   const longAgo = now - 3_600_000;
   const pod = { 3: { address: undefined }, 4: { address: undefined, ready: false, createdAt: longAgo } };
-  const mismatches = await createEngineCommands(rest, {} as EngineJobs).contradicting(
+  const mismatches = await createEngineCommands(rest, {} as EngineJobs, agents).contradicting(
     observe({ size: 5, pod, subclusters: [[0, 1, 2, 3]] }),
     "PASSIVE",
     signal,
@@ -90,7 +102,7 @@ test("addresses members by their current cluster name, not by a new name in the 
     },
   } as unknown as EngineJobs;
   const renamed = observe({ size: 3, spec: { clusterName: "new" }, statefulSet: { clusterName: "old" } });
-  const commands = createEngineCommands(rest, jobs);
+  const commands = createEngineCommands(rest, jobs, agents);
   await commands.changeState(renamed, "PASSIVE", signal);
   await commands.suspendJob(renamed, { job: "0000-0000-0000-0001" }, signal);
   expect(names).toEqual(["old", "old"]);

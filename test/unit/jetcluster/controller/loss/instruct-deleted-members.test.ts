@@ -8,12 +8,18 @@ const ledger = formedLedger(3, { changing: { since, at: since, replicas: 3, to: 
 const outdated = { templateHash: "earlier" };
 const leaving = { ...outdated, terminating: true };
 
+const fakeClient = () => ({
+  instruct: vi.fn(async () => known(true)),
+  postponeRescale: vi.fn(async () => undefined),
+  lowerQuorums: async () => known(true),
+});
+
 test.each<[string, number, Case]>([
   ["with more of a rolling update to follow", 2, { ledger, pod: { 0: outdated, 2: leaving } }],
   ["as the last of a rolling update", 0, { ledger, pod: { 2: leaving } }],
   ["outside of a rolling update", 0, { pod: { 0: outdated, 2: leaving } }],
 ])("when a member leaves %s, %i members postpone the restart of jobs", async (_, notified, situation) => {
-  const client = { instruct: async () => known(true), postponeRescale: vi.fn(async () => undefined) };
+  const client = fakeClient();
   const source = createTerminationSource({ client, isLeader: () => true, namespaceTerminating: async () => false });
   const state = {};
   const observation = observe({ size: 3, ...situation });
