@@ -44,7 +44,7 @@ export const savedStateReasons = {
   CatalogUnknown: {
     resolution: "Transient",
     meaning:
-      "Before a stop or an engine upgrade, the operator is listing the cluster's data structures and SQL mappings.",
+      "Before a stop, a scale-down or an engine upgrade, the operator is listing the cluster's data structures and SQL mappings.",
     advice: "Read the members' logs.",
   },
   ConfigurationLosesState: {
