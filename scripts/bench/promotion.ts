@@ -45,6 +45,10 @@ export async function benchPromotion(argv: readonly string[]): Promise<void> {
   const turns = Array.from({ length: rounds }, () => [manifest, commands]).flat();
   for (const [index, { name, promote, millis }] of turns.entries()) {
     if (index > 0) await replaceProduction(promotion);
+    // A promotion's target is usually not new, so the first report of its agent is not part of the time.
+    const readyAt = performance.now();
+    await promotion.production.waitFor("the agent", ({ status }) => status?.members?.[0]?.agentVersion !== undefined);
+    console.error(`the agent's report: ${seconds(performance.now() - readyAt)} s`);
     const startedAt = performance.now();
     await promote(promotion, plugin);
     await promotion.promoted.ready();

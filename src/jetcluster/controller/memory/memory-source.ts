@@ -104,13 +104,19 @@ async function refresh(deps: Dependencies, state: MemoryState, request: MemoryRe
   const facts = answer.known ? { usage } : { usage, pending: `no heap metrics from ${answer.reason}`, hasFailed: true };
   // @anyText
   const isUnchanged = last !== undefined && usage === before && facts.pending === last.facts.pending;
-  const growsInterval = isUnchanged && facts.pending === undefined;
-  const validForMillis = growsInterval
-    ? Math.min(heapSampleTiming.maxIntervalMillis, 2 * last.validForMillis)
-    : heapSampleTiming.minIntervalMillis;
+  // The first metrics of a new member can precede its agent's report, for which a JetJob's start may be waiting.
+  const awaitsAgents = !last && answer.known && (state.agents?.length ?? 0) < request.members.length;
+  const validForMillis = awaitsAgents
+    ? heapSampleTiming.metricsDelayMillis
+    : intervalAfter(isUnchanged && facts.pending === undefined ? last : undefined);
   state.memory = { at: deps.now(), validForMillis, membersKey: request.membersKey, specKey: request.specKey, facts };
   if (!isUnchanged || !sameJson(reportsBefore, [state.outOfMemory, state.agents]))
     deps.onChange(state.key, request.change);
+}
+
+function intervalAfter(unchanged: Measurement | undefined): number {
+  const { minIntervalMillis, maxIntervalMillis } = heapSampleTiming;
+  return Math.min(maxIntervalMillis, Math.max(minIntervalMillis, 2 * (unchanged?.validForMillis ?? 0)));
 }
 
 function withHeapSettings(usage: MemoryUsage, before: MemoryUsage | undefined, request: MemoryRequest): MemoryUsage {

@@ -75,9 +75,9 @@ function setUp() {
       ),
     );
   };
-  /** Lets two minutes pass, and returns the first member's data in megabytes. */
-  const measure = async (more: Case = {}) => {
-    time += 120_000;
+  /** Lets time pass, by default two minutes, and returns the first member's data in megabytes. */
+  const measure = async (more: Case = {}, millis = 120_000) => {
+    time += millis;
     read(more);
     await settle();
     return ((read(more)?.usage?.members[0]?.usedBytes ?? Number.NaN) - baselineBytes) / megabyte;
@@ -92,6 +92,18 @@ test("a late report of the agents triggers a reconcile", async () => {
   await measure();
   expect(counts.changes).toBe(2);
   expect(read()?.agents).toEqual(observe({ size: 3 }).pods.map(({ uid }) => ({ ...heap.agent, podUid: uid })));
+});
+
+test("asks new members again with their next metrics if the agents had not reported, but only once", async () => {
+  const agent = { version: 8, snapshotsPatched: true, jobClassesPatched: true, resultsPatched: true };
+  const reportsAfter = async (silentSamples: number) => {
+    const { heap, measure, read } = setUp();
+    for (let sample = 0; sample < silentSamples; sample++) await measure({}, 6_000);
+    heap.agent = agent;
+    await measure({}, 6_000);
+    return read()?.agents?.length;
+  };
+  expect([await reportsAfter(1), await reportsAfter(2)]).toEqual([3, 0]);
 });
 
 test("garbage changes nothing and pauses no member", async () => {
