@@ -34,12 +34,6 @@ export function followStatus(user: User): boolean {
     });
     return true;
   }
-  const [, acknowledgment] = /=(\S+acknowledge-loss\S*)$/.exec(blocker.command ?? "") ?? [];
-  if (blocker.check === "CopyUnavailable" && acknowledgment !== undefined) {
-    user.world.base.note("person accepts the map on the cluster");
-    user.annotate("JetCluster", "jet-operator.io/accept", acknowledgment);
-    return true;
-  }
   if (blocker.check === "RolledBack" && blocker.observed.includes("spec.startFrom.copy could not be applied")) {
     user.world.base.note("person gives the copy up");
     user.editManifest("JetJob", { startFrom: null });
@@ -60,13 +54,16 @@ export function followStatus(user: User): boolean {
 
 function runPrinted(user: User, text = ""): boolean {
   const patch = /kubectl patch (jetjob|jetcluster) [^']*--patch='([^']*)'/.exec(text);
-  const annotation = /kubectl annotate (jetjob|jetcluster) [^;]*?(jet-operator\.io\/[\w-]+)=([\w/:,-]+)/.exec(text);
-  const [command, kind = "", first = "", value = ""] = annotation ?? patch ?? [];
+  const annotation = /kubectl annotate [^;]*?\b(jetjob|jetcluster) [^;]*?(jet-operator\.io\/[\w-]+)=([\w/:,-]+)/.exec(
+    text,
+  );
+  const found = patch && (!annotation || patch.index < annotation.index) ? patch : annotation;
+  const [command, kind = "", first = "", value = ""] = found ?? [];
   if (command === undefined) return false;
   user.world.base.note(`person runs ${command}`);
   user.world.base.counters.add("person: runs a printed command");
   const target = kinds[kind as keyof typeof kinds];
-  if (annotation) user.annotate(target, first, value);
+  if (found === annotation) user.annotate(target, first, value);
   else user.runPatch(target, JSON.parse(first).spec);
   if (/acknowledge-loss|lose-data/.test(value)) user.world.base.lossAccepted = true;
   return true;
