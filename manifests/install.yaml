@@ -1315,7 +1315,7 @@ spec:
                         - Manual
                     quorumRefresh:
                       type: string
-                      description: How a scale-down treats jobs with split-brain protection, which need more than half of the largest cluster size they have run on. Automatic suspends these jobs, resets their quorum for the new size and resumes them. Refuse blocks scaling below the quorum, as Automatic does before Hazelcast 5.3.
+                      description: How a scale-down treats jobs with split-brain protection, which need more than half of the largest cluster size they have run on. Automatic lowers their quorum for the new size, and suspends them for that if necessary. Refuse blocks scaling below the quorum, as Automatic does before Hazelcast 5.3.
                       default: Automatic
                       enum:
                         - Refuse
