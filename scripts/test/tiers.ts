@@ -116,7 +116,10 @@ export const fullOnlyFiles = [
     "launcher/edits", // jobs/rollouts
     "launcher/deploy", // jobs/rollouts
   ]),
-  ...paths("sim", ["kills"]), // simulation
+  ...paths("sim", ["kills", "moves"]), // simulation
+  ...paths("sim", ["disposable-pvc", "uploads"]), // bucket
+  // This tests the invariants, and not the operator.
+  ...paths("sim", ["mutants"]),
   ...paths("sim", ["kafka-replays"]), // user-histories
   // These are too slow to run before every merge.
   ...paths("e2e", ["failures/sequential-failures"]),
