@@ -116,7 +116,8 @@ export const fullOnlyFiles = [
     "launcher/edits", // jobs/rollouts
     "launcher/deploy", // jobs/rollouts
   ]),
-  ...paths("sim", ["kills", "moves"]), // simulation
+  ...paths("sim", ["kills"]), // simulation
+  ...paths("sim", ["moves"]), // archive/other-minor-version and bucket
   ...paths("sim", ["disposable-pvc", "uploads"]), // bucket
   // This tests the invariants, and not the operator.
   ...paths("sim", ["mutants"]),

@@ -25,7 +25,7 @@ import jetagent.engine.MemberInternals;
  */
 public final class EarlyRestart {
     /** Another member begins its handover within this time after its signal, and partition backups catch up after a migration. */
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long IDLE_MILLIS = 10_000;
     /** A job that takes longer may be blocked. */
     private static final long RESTART_MILLIS = 20_000;
     /** The group has left by then. */
@@ -115,14 +115,14 @@ public final class EarlyRestart {
      */
     private String gather(Set<Member> group) throws ReflectiveOperationException, InterruptedException {
         Peers peers = new Peers(master);
-        for (long deadline = Time.millis() + PATIENCE_MILLIS; ; Thread.sleep(4 * POLL_MILLIS)) {
+        for (long deadline = Time.millis() + IDLE_MILLIS; ; Thread.sleep(4 * POLL_MILLIS)) {
             addWaitingTo(group);
             if (runningOn(group).isEmpty()) {
                 return "it has no running job.";
             }
             if (new MemberInternals(master).isMigrating()) {
                 // A leave would stop the jobs for the rest of the migration.
-                deadline = Time.millis() + PATIENCE_MILLIS;
+                deadline = Time.millis() + IDLE_MILLIS;
                 continue;
             }
             boolean isComplete = doAllOthersStay(group, peers);
@@ -185,8 +185,7 @@ public final class EarlyRestart {
         }
         for (long deadline = Time.millis() + RESTART_MILLIS; Time.millis() < deadline; Thread.sleep(POLL_MILLIS)) {
             // A job has a timer if its start was refused, as after a join or a crash. The cluster is then unsafe until
-            // the
-            // group has left, so waiting would only prolong the pause.
+            // the group has left, so waiting would only prolong the pause.
             Set<Long> refused = timers.pending().keySet();
             boolean isAnyRestarting = false;
             for (CoordinatedJob job : jobs) {
