@@ -38,7 +38,7 @@ test("does not answer a call from a request that was sent before it", async () =
 });
 
 test.each([
-  ["nobody counts a partition", owning(1)],
+  ["no member counts a partition", owning(1)],
   ["two members count a partition", owning(0, 1, 2)],
   ["one partition is counted twice and another not at all", owning(0, 1)],
   ["a partition moves during the count", { owned: [], maps: [] }],
@@ -50,7 +50,7 @@ test.each([
 test.each([
   ["an older agent", new EngineError("HazelcastSerializationException", "jetagent.SurveyMaps")],
   ["the duty turned off", null],
-])("asks nobody again if one member has %s", async (_, answer) => {
+])("asks no member again if one has %s", async (_, answer) => {
   const survey = createMapSurvey([member(owning(0)), member(answer)], 2);
   expect([await survey("orders"), await survey("orders")]).toEqual([undefined, undefined]);
 });
