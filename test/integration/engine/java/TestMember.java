@@ -323,6 +323,10 @@ public final class TestMember {
         pipeline.readFrom(numbers())
                 .withoutTimestamps()
                 .map(number -> {
+                    // If it failed before every member had started it, the engine could report that as the cause.
+                    if (number < 100_000) {
+                        return number;
+                    }
                     throw new IllegalStateException("broken on purpose, password=hunter2");
                 })
                 .writeTo(Sinks.noop());
