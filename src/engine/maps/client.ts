@@ -1,13 +1,12 @@
 import type { IndexDefinition, RestorableConfig, StructureConfig } from "../../hazelcast/data-structure-config.ts";
-import { type AddressPolicy, type MemberAddress, podAddressPolicy } from "../allowed-address-policy.ts";
+import { podAddressPolicy } from "../allowed-address-policy.ts";
 import { type JobId, parseJobId } from "../jobs/job-id.ts";
 import { type JobStatus, readJobStatus } from "../jobs/list-jobs.ts";
 import { createHeapClient, type HeapClient } from "../metrics/heap-client.ts";
 import { type SessionRequest, withSession } from "../protocol/authenticated-session.ts";
 import { NoAnswerError } from "../protocol/errors.ts";
 import { partitionForKey } from "../protocol/hazelcast-serialization.ts";
-import { type Channel, openChannel } from "../protocol/long-lived-member-connection.ts";
-import type { Message } from "../protocol/message.ts";
+import type { Channel } from "../protocol/long-lived-member-connection.ts";
 import { addConfig, addIndex, mapIndexes } from "../protocol/messages/add-config-and-indexes.ts";
 import { clusterMetadata, joinJob, mapGet, ping } from "../protocol/messages/cluster-and-jobs.ts";
 import { type CompactSchema, fetchSchema, sendSchema } from "../protocol/messages/compact-schemas.ts";
@@ -30,7 +29,19 @@ import { isNotTrusted, readClusterMetadata } from "../read-cluster-state-and-ver
 import type { ClusterState } from "../rest/client.ts";
 import { isPlatform, isVersionAtLeast } from "../server-version.ts";
 import type { BatchSizing } from "./batch-sizer.ts";
-import { type CopyLimits, defaultCopyLimits } from "./copy-limits.ts";
+import {
+  type Channels,
+  type Cluster,
+  type ClusterMapsOptions,
+  openChannels,
+  openSeparateChannels,
+  ownerLookup,
+  readView,
+  requestByKey,
+  type SeparateChannels,
+  sessionRequest,
+} from "./cluster-channels.ts";
+import { defaultCopyLimits } from "./copy-limits.ts";
 import { type DirtyEntries, dirtyEntries } from "./count-write-behind-entries.ts";
 import { readJournal } from "./event-journals.ts";
 import { type ExpiryOptions, type MapExpiry, mapExpiry } from "./expiring-entries.ts";
@@ -38,7 +49,7 @@ import { findExpiringMapConfigs } from "./find-store-and-expiry-configs.ts";
 import { type AgentFlush, flushThroughAgents } from "./flush-through-agents.ts";
 import { type ClusterStructures, clusterStructures } from "./non-map-structures.ts";
 import { parseStructureConfigs } from "./parse-structure-config-xml.ts";
-import { type ClusterView, readClusterView } from "./read-agreed-cluster-view.ts";
+import type { ClusterView } from "./read-agreed-cluster-view.ts";
 import { type MemberHeap, readMemberHeaps } from "./read-member-heaps.ts";
 import { readStopReport, type StopReport } from "./read-stop-report.ts";
 import { createHeapCheck } from "./read-structures/heap-room.ts";
@@ -54,19 +65,6 @@ export type { EntriesByExpiry } from "./expiring-entries.ts";
 export type { ClusterStructures, NamedStructure } from "./non-map-structures.ts";
 export type { ClusterView } from "./read-agreed-cluster-view.ts";
 export { ClusterNotWholeError } from "./read-agreed-cluster-view.ts";
-
-export interface ClusterMapsOptions {
-  readonly clusterName: string;
-  /** Exactly the members of the cluster that hold data. */
-  readonly members: readonly MemberAddress[];
-  /** Aborts all requests in flight. */
-  readonly signal: AbortSignal;
-  /** Defaults to the policy for pod addresses, which rejects loopback. */
-  readonly addresses?: AddressPolicy;
-  readonly limits?: Partial<CopyLimits>;
-  /** The cluster belongs to someone else, so reads force no garbage collection and touch none of Jet's maps. Its partitions must be assigned. */
-  readonly isUnmanaged?: true;
-}
 
 /**
  * Raw access to the maps of one cluster through the engine's client protocol. It keeps one connection to each member
@@ -173,31 +171,6 @@ export async function openClusterMaps(options: ClusterMapsOptions): Promise<Clus
   }
 }
 
-async function openChannels(cluster: Cluster): Promise<Channels> {
-  const { members, clusterName, limits, signal } = cluster;
-  const { owners } = await readView(cluster);
-  return routeChannels(
-    await Promise.all(members.map((address) => openChannel({ address, clusterName, limits, signal }))),
-    owners,
-  );
-}
-
-type SeparateChannels = Channels & { close(): void };
-
-async function openSeparateChannels(cluster: Cluster): Promise<SeparateChannels> {
-  const closing = new AbortController();
-  const close = () => closing.abort();
-  try {
-    return {
-      ...(await openChannels({ ...cluster, signal: AbortSignal.any([cluster.signal, closing.signal]) })),
-      close,
-    };
-  } catch (error) {
-    close();
-    throw error;
-  }
-}
-
 /** An event has an old and a new value, so it can exceed the limit of a response, which closes the connection. */
 function journalsOnSeparateChannels(cluster: Cluster): (name: string) => ReturnType<typeof readJournal> {
   const spare = new SpareConnections<SeparateChannels>();
@@ -230,21 +203,6 @@ function clusterClock(channel: Channel): () => Promise<number> {
       last = { askedAt: performance.now(), offset: readOffset() };
     return Math.floor((await last.offset) + performance.now());
   };
-}
-
-interface Cluster extends ClusterMapsOptions {
-  readonly limits: CopyLimits;
-}
-
-interface Channels {
-  readonly all: readonly Channel[];
-  /** The channel for requests that are not bound to a partition. */
-  readonly any: Channel;
-  /**
-   * Returns the channel to the member that owned the partition at connection time. If the owner changes, that member
-   * forwards the request.
-   */
-  of(partition: number): Channel;
 }
 
 function clusterMaps(cluster: Cluster, channels: Channels, close: () => void): ClusterMaps {
@@ -339,32 +297,6 @@ function heapClient({ addresses, isUnmanaged }: Cluster): HeapClient {
   return isUnmanaged ? { ...heaps, sampleWithoutGarbage: heaps.sample } : heaps;
 }
 
-/** Reading the partition table takes a new connection to every member, which is too slow for each of many queues. */
-const maxOwnersAgeMillis = 500;
-
-function ownerLookup(cluster: Cluster, channels: Channels): (partition: number) => Promise<Channel> {
-  let current = Promise.resolve(channels);
-  let readAt = performance.now();
-  const read = async () => {
-    // Concurrent callers wait for this read instead of starting their own.
-    readAt = Number.POSITIVE_INFINITY;
-    try {
-      return routeChannels(channels.all, (await readView(cluster)).owners);
-    } finally {
-      readAt = performance.now();
-    }
-  };
-  return async (partition) => {
-    if (performance.now() - readAt > maxOwnersAgeMillis) current = read();
-    return (await current).of(partition);
-  };
-}
-
-function requestByKey<T>(channels: Channels, key: Buffer, message: (partition: number) => Message<T>): Promise<T> {
-  const partition = partitionForKey(key, channels.any.peer.partitionCount);
-  return channels.of(partition).request(message(partition));
-}
-
 function ifNotTrusted<T>(fallback: T): (error: unknown) => T {
   return (error) => {
     if (isNotTrusted(error)) return fallback;
@@ -394,25 +326,6 @@ function validateAddresses({ members, addresses = podAddressPolicy() }: ClusterM
         `member ${address.host}:${address.port}: the operator does not connect to this address: ${refusal}`,
       );
   }
-}
-
-/** Builds a session request with limits that fit a few small requests and one partition table. */
-function sessionRequest({ clusterName, limits, signal }: Cluster, address: MemberAddress): SessionRequest {
-  const { connectMillis, idleMillis, responseBytes } = limits;
-  const totalMillis = connectMillis + idleMillis;
-  return { address, clusterName, signal, limits: { connectMillis, totalMillis, receivedBytes: responseBytes } };
-}
-
-function readView(cluster: Cluster): Promise<ClusterView> {
-  const requests = cluster.members.map((address) => sessionRequest(cluster, address));
-  return readClusterView(requests, cluster.isUnmanaged && ping);
-}
-
-function routeChannels(all: readonly Channel[], owners: readonly string[]): Channels {
-  const [any] = all;
-  if (!any) throw new RangeError("no channel");
-  const byUuid = new Map(all.map((channel) => [channel.peer.memberUuid, channel]));
-  return { all, any, of: (partition) => byUuid.get(owners[partition] ?? "") ?? any };
 }
 
 /**
