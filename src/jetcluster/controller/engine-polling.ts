@@ -19,6 +19,7 @@ import {
   jobStartMillis,
   memberPolling,
   progressRequeueMillis,
+  settingsPolling,
 } from "./timing.ts";
 
 export interface EnginePollingState {
@@ -56,6 +57,7 @@ export function pollDelayForWait(state: EnginePollingState, observation: Observa
 }
 
 function pollingFor(observation: Observation, check: BlockReason): GrowingInterval | undefined {
+  if (check === "SettingsPending") return settingsPolling;
   if (isWaitForEngine(observation, check)) return commandChecks.includes(check) ? commandPolling : memberPolling;
   const lacksPod = check === "PodsNotReady" && !observedLedger(observation)?.operation;
   return lacksPod && !observation.pods.some(({ terminating }) => terminating) ? absentPodPolling : undefined;

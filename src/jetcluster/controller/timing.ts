@@ -35,6 +35,9 @@ export const commandPolling: GrowingInterval = { minMillis: 50, maxMillis: progr
 /** Members that are starting or migrating partitions need seconds, and each poll takes CPU time from them. */
 export const memberPolling: GrowingInterval = { ...commandPolling, minMillis: 200 };
 
+/** Members usually have new settings within two seconds. Each poll opens a connection, so a longer wait soon polls less. */
+export const settingsPolling: GrowingInterval = { minMillis: 400, maxMillis: progressRequeueMillis, share: 0.1 };
+
 /** A dead node takes pods from many clusters for hours, and a watch event reports their return. */
 export const absentPodPolling: GrowingInterval = {
   minMillis: progressRequeueMillis,

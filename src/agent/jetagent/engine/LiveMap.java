@@ -44,9 +44,9 @@ public final class LiveMap {
     private final MapServiceContext maps;
     private final Object container;
 
-    private LiveMap(NodeEngine engine, MapServiceContext maps, String name, Object container) {
+    private LiveMap(NodeEngine engine, String name, Object container) {
         this.engine = engine;
-        this.maps = maps;
+        this.maps = mapsOf(engine);
         this.name = name;
         this.container = container;
     }
@@ -54,13 +54,15 @@ public final class LiveMap {
     /** Includes the maps that have no proxy on this member. */
     public static List<LiveMap> all(HazelcastInstance member) {
         NodeEngine engine = MemberInternals.engineOf(member);
-        MapServiceContext maps =
-                engine.<MapService>getService(MapService.SERVICE_NAME).getMapServiceContext();
         List<LiveMap> all = new ArrayList<>();
-        for (Map.Entry<String, ?> each : maps.getMapContainers().entrySet()) {
-            all.add(new LiveMap(engine, maps, each.getKey(), each.getValue()));
+        for (Map.Entry<String, ?> each : mapsOf(engine).getMapContainers().entrySet()) {
+            all.add(new LiveMap(engine, each.getKey(), each.getValue()));
         }
         return all;
+    }
+
+    private static MapServiceContext mapsOf(NodeEngine engine) {
+        return engine.<MapService>getService(MapService.SERVICE_NAME).getMapServiceContext();
     }
 
     public MapConfig copyOfConfig() {
@@ -142,19 +144,20 @@ public final class LiveMap {
         return values;
     }
 
-    public void buildIndex(IndexConfig index) throws ExecutionException, InterruptedException {
-        buildIndex(engine, name, index);
+    public static boolean hasIndex(HazelcastInstance member, String name, IndexConfig index) {
+        NodeEngine engine = MemberInternals.engineOf(member);
+        Object container = mapsOf(engine).getMapContainers().get(name);
+        return container != null
+                && new LiveMap(engine, name, container).indexes().containsKey(index.getName());
     }
 
-    /** Creates the map on this member if it has only a proxy. */
+    /**
+     * Creates the map on this member if it has only a proxy. A partition that arrives later is indexed by its migration,
+     * because the first operation registers the index.
+     */
     public static void buildIndex(HazelcastInstance member, String name, IndexConfig index)
             throws ExecutionException, InterruptedException {
-        buildIndex(MemberInternals.engineOf(member), name, index);
-    }
-
-    /** A partition that arrives later is indexed by its migration, because the first operation registers the index. */
-    private static void buildIndex(NodeEngine engine, String name, IndexConfig index)
-            throws ExecutionException, InterruptedException {
+        NodeEngine engine = MemberInternals.engineOf(member);
         for (int partition = 0; partition < engine.getPartitionService().getPartitionCount(); partition++) {
             if (engine.getPartitionService().getPartition(partition, false).isLocal()) {
                 long start = System.nanoTime();
@@ -178,13 +181,13 @@ public final class LiveMap {
     @SuppressWarnings("unchecked")
     private void onPartitionThread(int partition, Consumer<RecordStore<Record<?>>> work)
             throws ExecutionException, InterruptedException {
-        long start = System.nanoTime();
-        FutureTask<Void> task = new FutureTask<>(() -> {
+        FutureTask<Long> task = new FutureTask<>(() -> {
+            long start = System.nanoTime();
             RecordStore<Record<?>> store = maps.getExistingRecordStore(partition, name);
             if (store != null) {
                 work.accept(store);
             }
-            return null;
+            return System.nanoTime() - start;
         });
         engine.getOperationService().execute(new PartitionSpecificRunnable() {
             @Override
@@ -197,8 +200,7 @@ public final class LiveMap {
                 task.run();
             }
         });
-        task.get();
-        TimeUnit.NANOSECONDS.sleep(System.nanoTime() - start);
+        TimeUnit.NANOSECONDS.sleep(task.get());
     }
 
     private Object call(String method, Object... arguments) {

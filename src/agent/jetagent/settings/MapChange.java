@@ -62,12 +62,6 @@ final class MapChange {
         }
     }
 
-    void buildIndexes() throws ExecutionException, InterruptedException {
-        for (IndexConfig index : newIndexes()) {
-            map.buildIndex(index);
-        }
-    }
-
     void update() throws ExecutionException, InterruptedException, NoSuchMethodException {
         EvictionPolicy policy = after.getEvictionConfig().getEvictionPolicy();
         if (policy == current.getEvictionConfig().getEvictionPolicy()) {
@@ -93,7 +87,11 @@ final class MapChange {
                 .setIndexConfigs(after.getIndexConfigs());
     }
 
-    private List<IndexConfig> newIndexes() {
+    String name() {
+        return map.name;
+    }
+
+    List<IndexConfig> newIndexes() {
         return addedIndexes(map.name, current, after);
     }
 

@@ -5,7 +5,10 @@ import com.hazelcast.config.IndexConfig;
 import com.hazelcast.config.MapConfig;
 import com.hazelcast.core.HazelcastInstance;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import jetagent.engine.ConfigSection;
 import jetagent.engine.LiveMap;
 
@@ -18,6 +21,7 @@ final class SettingsChange {
     private final LogLevel logLevel;
     private final SectionChange maps;
     private final List<SectionChange> others = new ArrayList<>();
+    private final Set<List<String>> builtIndexes = new HashSet<>();
 
     private SettingsChange(HazelcastInstance member, SettingsFile file) throws Refusal, ReflectiveOperationException {
         this.member = member;
@@ -57,7 +61,7 @@ final class SettingsChange {
     void apply() throws Exception {
         // A new proxy would build a published index on all partitions at once, which pauses jobs.
         for (MapChange map : changedMaps()) {
-            map.buildIndexes();
+            buildIndexes(map.name(), map.newIndexes());
         }
         requireNoRestart();
         maps.publish();
@@ -76,7 +80,14 @@ final class SettingsChange {
         for (String name : maps.namesInUse()) {
             MapConfig before = (MapConfig) maps.before(name);
             MapConfig after = (MapConfig) maps.after(name);
-            for (IndexConfig index : MapChange.addedIndexes(name, before, after)) {
+            buildIndexes(name, MapChange.addedIndexes(name, before, after));
+        }
+    }
+
+    /** A second build would only visit each partition again, unless the map has been destroyed since the first. */
+    private void buildIndexes(String name, List<IndexConfig> indexes) throws Exception {
+        for (IndexConfig index : indexes) {
+            if (builtIndexes.add(Arrays.asList(name, index.getName())) || !LiveMap.hasIndex(member, name, index)) {
                 LiveMap.buildIndex(member, name, index);
             }
         }
@@ -94,7 +105,7 @@ final class SettingsChange {
     private void updateMaps() throws Exception {
         for (MapChange map : changedMaps()) {
             map.requireNoRestart();
-            map.buildIndexes();
+            buildIndexes(map.name(), map.newIndexes());
             map.update();
         }
     }

@@ -54,6 +54,12 @@ describe("a wait", () => {
     expect([waitDelay({}, "PodsNotReady", 0, restoring), waitDelay({}, "PodsNotReady", 0)]).toEqual([200, 1_500]);
   });
 
+  test("for edited settings is polled quickly at first, although no operation is in progress", () => {
+    const state = {};
+    const delays = [0, 8_000, 60_000].map((waited) => waitDelay(state, "SettingsPending", waited, formedLedger(3)));
+    expect(delays).toEqual([400, 800, 1_500]);
+  });
+
   test("for a pod that stays absent slows down to the rate of an idle cluster", () => {
     const state = {};
     const delays = [0, 20_000, 3_600_000].map((waited) => waitDelay(state, "PodsNotReady", waited, formedLedger(3)));
