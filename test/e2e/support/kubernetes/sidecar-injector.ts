@@ -21,12 +21,18 @@ export interface Sidecar {
   readonly startSeconds: number;
 }
 
+/** Whether the members and helper pods of every test get a proxy, so that any test can run behind the mesh. */
+export const isMeshEverywhere = process.env["JET_TEST_MESH"] === "1";
+
 /**
- * Installs an admission webhook that injects a proxy into every pod that the operator creates in the namespace, as a
- * service mesh does.
+ * Installs an admission webhook that injects a proxy into every pod that the operator creates in the namespace, or in
+ * any namespace, as a service mesh does.
  * @returns a function that removes the webhook.
  */
-export async function injectSidecars(namespace: string, sidecar: () => Sidecar): Promise<() => Promise<void>> {
+export async function injectSidecars(
+  namespace: string | undefined,
+  sidecar: () => Sidecar,
+): Promise<() => Promise<void>> {
   const image = await ensureImage("mesh-proxy", console.log);
   await clusterHost.importImage(image.tar);
   const ca = await createCertificateAuthority(join(stateDirectory, "injector"));
@@ -43,12 +49,12 @@ export async function injectSidecars(namespace: string, sidecar: () => Sidecar):
       httpResponse.setHeader("content-type", "application/json").end(JSON.stringify({ ...review, response }));
     },
   );
-  await once(server.listen(0, addresses.host), "listening");
+  await once(server.listen(0, addresses.host).unref(), "listening");
   const url = `https://${addresses.host}:${(server.address() as AddressInfo).port}/`;
   const input = JSON.stringify(webhook(namespace, { url, caBundle: read("ca.crt").toString("base64") }));
   await clusterHost.kubectl(["apply", "-f", "-"], { input });
   // The container that installs the packet filter rules needs NET_ADMIN.
-  await clusterHost.kubectl(["label", "namespace", namespace, "pod-security.kubernetes.io/enforce-"]);
+  if (namespace) await clusterHost.kubectl(["label", "namespace", namespace, "pod-security.kubernetes.io/enforce-"]);
   return async () => {
     await clusterHost.kubectl(["delete", "-f", "-"], { input });
     server.close().closeAllConnections();
@@ -78,18 +84,18 @@ function injectionPatch({ spec }: V1Pod, image: string, { kind, startSeconds }: 
   ];
 }
 
-function webhook(namespace: string, clientConfig: object) {
+function webhook(namespace: string | undefined, clientConfig: object) {
   return {
     apiVersion: "admissionregistration.k8s.io/v1",
     kind: "MutatingWebhookConfiguration",
-    metadata: { name: namespace },
+    metadata: { name: namespace ?? "mesh" },
     webhooks: [
       {
         name: "injector.jet-operator.test",
         clientConfig,
         admissionReviewVersions: ["v1"],
         sideEffects: "None",
-        namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
+        namespaceSelector: { matchLabels: namespace ? { "kubernetes.io/metadata.name": namespace } : {} },
         objectSelector: { matchLabels: { [label.managedBy]: managedBy } },
         rules: [{ apiGroups: [""], apiVersions: ["v1"], resources: ["pods"], operations: ["CREATE"] }],
       },

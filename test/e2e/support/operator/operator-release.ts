@@ -7,6 +7,7 @@ import { until } from "../../../cluster/run.ts";
 import { ensureImage } from "../../../images/images.ts";
 import { waitForApi } from "../../../integration/api/served.ts";
 import { type Manifest, parseManifests } from "../../../unit/chart/manifests.ts";
+import { injectSidecars, isMeshEverywhere } from "../kubernetes/sidecar-injector.ts";
 import { type EnginePod, signalMembers } from "../members/member-processes.ts";
 import { type RunningOperator, runningOperator } from "./running-operator.ts";
 
@@ -65,7 +66,9 @@ export async function installOperator(options: ReleaseOptions): Promise<Release>
   const release = releaseHandle({ name, namespace, watches, settings, values });
   await uninstallAll(name);
   await release.install();
-  return release;
+  if (!isMeshEverywhere) return release;
+  const removeMesh = await injectSidecars(undefined, () => ({ kind: "native", startSeconds: 0 }));
+  return { ...release, end: () => release.end().finally(removeMesh) };
 }
 
 interface KnownRelease extends Required<ReleaseOptions> {
@@ -149,7 +152,8 @@ export async function applyDefinitions(): Promise<void> {
  * Creates a namespace that enforces the `restricted` Pod Security level. Does nothing if that namespace already exists.
  */
 export async function restrictedNamespace(name: string): Promise<void> {
-  const labels = { "pod-security.kubernetes.io/enforce": "restricted" };
+  // The mesh's init container needs NET_ADMIN.
+  const labels = isMeshEverywhere ? {} : { "pod-security.kubernetes.io/enforce": "restricted" };
   await connect(clusterHost.kubeconfigPath).request(
     "PATCH",
     `/api/v1/namespaces/${name}?fieldManager=test&force=true`,
