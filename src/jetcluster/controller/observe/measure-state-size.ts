@@ -38,6 +38,8 @@ export interface StateSizeRequest {
   /** The configuration and the version that the members run with. */
   readonly config?: ConfigFacts | undefined;
   readonly engine?: Engine;
+  /** Autoscaling changes the size without an edit of the spec. */
+  readonly autoscaledReplicas?: number | undefined;
   /** All members of a complete cluster in steady state. If the list is empty, no measurement starts. */
   readonly members: readonly KnownMember[];
 }
@@ -52,6 +54,8 @@ interface CachedMeasurement {
    */
   readonly requestKey: string;
   readonly facts: StateSizeFacts;
+  /** True if the measurement has failed in whole or in part, so that `facts` has earlier findings. */
+  readonly isCarriedOver: boolean;
 }
 
 /**
@@ -77,7 +81,8 @@ export function createStateSizeSource(
       before && found.known
         ? Math.min(stateSizeTiming.maxIntervalMillis, 2 * before.validForMillis)
         : stateSizeTiming.initialIntervalMillis;
-    state.stateSize = { at: now(), validForMillis, requestKey: key, facts };
+    const isCarriedOver = before?.facts.known === true && !(found.known && found.notKept);
+    state.stateSize = { at: now(), validForMillis, requestKey: key, facts, isCarriedOver };
     if (facts !== before?.facts || key !== before.requestKey) onChange(state.key);
   };
   return {
@@ -86,7 +91,8 @@ export function createStateSizeSource(
       const isDue = request.members.length > 0 && !(last && isFresh(last, request, now()));
       if (isDue && !state.isMeasuringStateSize) void refresh(state, request);
       const isOutdated = last !== undefined && state.isMeasuringStateSize && last.requestKey !== requestKey(request);
-      return isOutdated ? { ...last.facts, outdated: true } : last?.facts;
+      if (isOutdated) return { ...last.facts, outdated: true };
+      return last?.isCarriedOver ? { ...last.facts, carriedOver: true } : last?.facts;
     },
   };
 }
@@ -109,9 +115,10 @@ function chooseResult(before: CachedMeasurement | undefined, found: StateSizeFac
 const requestKeys = new WeakMap<StateSizeRequest, string>();
 
 function requestKey(request: StateSizeRequest): string {
-  const { cluster, members } = request;
+  const { cluster, members, autoscaledReplicas } = request;
   const key =
-    requestKeys.get(request) ?? [cluster.metadata.generation, ...members.map(({ uuid }) => uuid).sort()].join(" ");
+    requestKeys.get(request) ??
+    [cluster.metadata.generation, autoscaledReplicas, ...members.map(({ uuid }) => uuid).sort()].join(" ");
   requestKeys.set(request, key);
   return key;
 }

@@ -173,6 +173,7 @@ async function observeCluster(
     clusterName: runningClusterName(cached),
     config: cached.config?.running,
     engine: runningEngine(cached),
+    autoscaledReplicas: observedLedger(cached)?.autoscaledReplicas,
     members: steadyStateMembers(cached, members),
   };
   const stateSize = deps.stateSize.observe(state, state.stateSizeRequest);

@@ -33,6 +33,8 @@ export type StateSizeFacts = (
 ) & {
   /** True if the spec or the members have changed since this was read, and a new reading is in progress. */
   readonly outdated?: true;
+  /** True if the last reading has failed, so that these are earlier findings. */
+  readonly carriedOver?: true;
 };
 
 /** An item in the members' memory that does not survive a stop of all members. */

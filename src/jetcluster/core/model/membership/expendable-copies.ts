@@ -8,7 +8,8 @@ import { currentBackupCount } from "./effective-backup-count.ts";
  */
 export function expendableCopies(observation: Observation): number {
   const { stateSize, cluster, assumesConfiguredBackups } = observation;
-  const found = stateSize?.known && stateSize.notKept ? (stateSize.fewBackups ?? []) : undefined;
+  const found =
+    stateSize?.known && stateSize.notKept && !stateSize.carriedOver ? (stateSize.fewBackups ?? []) : undefined;
   const observed = found?.map(({ backups, isAsynchronous }) => (isAsynchronous ? 0 : backups));
   const counts = observed ?? (assumesConfiguredBackups ? [] : [1]);
   return Math.min(currentBackupCount(observation), Math.max(1, Math.min(minMapBackupCount(cluster.spec), ...counts)));

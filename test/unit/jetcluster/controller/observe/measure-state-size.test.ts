@@ -151,6 +151,23 @@ test("retries a failed query after a minute, and keeps the previous result", asy
   expect(requests).toHaveLength(4);
 });
 
+test("marks earlier findings until a query succeeds again", async () => {
+  const { at, respondWith } = harness(statsWith(10));
+  const marks = [(await at(0))?.carriedOver];
+  respondWith(noResponse);
+  marks.push((await at(60))?.carriedOver);
+  respondWith(statsWith(10));
+  marks.push((await at(120))?.carriedOver);
+  expect(marks).toEqual([undefined, true, undefined]);
+});
+
+test("queries immediately after autoscaling has chosen another size", async () => {
+  const { at, source, states } = harness(statsWith(10));
+  await at(0);
+  const request = { cluster: healthy.cluster, clusterName: "blue", members, autoscaledReplicas: 5 };
+  expect(source.observe(states.get(key), request)?.outdated).toBe(true);
+});
+
 test("queries immediately after the spec is edited", async () => {
   const { at, requests } = harness(statsWith(10));
   await at(0);

@@ -1,7 +1,10 @@
 import { describe, expect, test } from "vitest";
 import type { JetClusterSpecInput } from "../../../../../../src/api/jetcluster/jet-cluster.ts";
 import { clusterContext, hasLedger } from "../../../../../../src/jetcluster/core/model/cluster-context.ts";
-import { countMembersToRemove } from "../../../../../../src/jetcluster/core/plan/scaling/choose-leaving-group.ts";
+import {
+  backupCountsKnown,
+  countMembersToRemove,
+} from "../../../../../../src/jetcluster/core/plan/scaling/choose-leaving-group.ts";
 import { type Case, observe } from "../../observation-fixture.ts";
 
 const megabyte = 1_000_000;
@@ -66,6 +69,11 @@ describe("a scale-down to three removes", () => {
     ["one if maps have the default of one backup", { size: 5, spec: { config: {} } }, 1],
     ["one if a queue has one backup", { size: 5, stateSize: { ...contents, fewBackups: [oneBackup] } }, 1],
     ["one if the data structures are unknown", { size: 5, stateSize: undefined }, 1],
+    [
+      "one if the last check of the data structures has failed",
+      { size: 5, stateSize: { ...contents, carriedOver: true } },
+      1,
+    ],
     ["one if the backup count may only just have been raised", { size: 5, specHash: "new", restartHash: "new" }, 1],
     ["one if a failure would then overflow the heaps", { size: 5, megabytes: 900 }, 1],
     ["one if any agent is older", { size: 5, agents: { 1: 7 } }, 1],
@@ -77,4 +85,12 @@ describe("a scale-down to three removes", () => {
   ])("%s", (_, situation, count) => {
     expect(countMembersToRemove(contextOf(situation), 3)).toBe(count);
   });
+});
+
+test.each([
+  [2, "CatalogUnknown"],
+  [1, undefined],
+])("with %i backups, a check of the data structures that is in progress blocks with %s", (backupCount, check) => {
+  const context = contextOf({ size: 5, spec: { backupCount }, stateSize: { ...contents, outdated: true } });
+  expect(backupCountsKnown(context)?.check).toBe(check);
 });
