@@ -80,7 +80,7 @@ export const fullOnlyFiles = [
     "install/publish-release", // install/dockerfile
     "jobs/exact-results", // restarts/generated-jobs
     "jobs/kafka-records", // kafka/records
-    "lifecycle/groups", // engine/early-restart
+    "lifecycle/groups", // engine/leave-in-groups
     "lifecycle/manual-changes", // lifecycle/create-to-delete and desired/children
     "lifecycle/refused-by-kubernetes", // controller/namespace-limits
     "lifecycle/smallest-manifests", // lifecycle/main-story and install/upgrade
@@ -107,7 +107,7 @@ export const fullOnlyFiles = [
     "engine/silent-members", // failures/outage
     "engine/splits", // failures/outage
     "engine/prompt-restart", // engine/agent
-    "engine/early-restart", // engine/agent
+    "engine/early-restart", // engine/agent and engine/leave-in-groups
     "engine/untested-version", // engine/agent
     "engine/suspension", // lifecycle/create-to-delete
     "kube/controller", // controller/second-controller
@@ -138,6 +138,7 @@ export const fullOnlyFiles = [
     "kafka/ordinary-settings",
     "kafka/raised-retention",
     "kafka/sql-edits",
+    "kafka/tls-and-acls",
   ]),
   ...paths("e2e", ["jobs/blocked-sinks"]),
   ...paths("e2e", ["failures/full-heaps", "failures/out-of-heap"]),

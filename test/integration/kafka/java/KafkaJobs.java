@@ -29,9 +29,11 @@ import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.acl.*;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.SerializationException;
 import org.apache.kafka.common.header.Headers;
+import org.apache.kafka.common.resource.*;
 import org.apache.kafka.common.serialization.*;
 
 /** Writes topics and submits jobs that read them. It runs inside a test member. */
@@ -88,6 +90,12 @@ public class KafkaJobs {
                 try (Admin admin = Admin.create(settings())) {
                     AlterConfigOp change = new AlterConfigOp(new ConfigEntry("retention.ms", command[2]), AlterConfigOp.OpType.SET);
                     return admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.TOPIC, command[1]), List.of(change))).all().get();
+                }
+            case "allow":
+                try (Admin admin = Admin.create(settings())) {
+                    ResourcePattern resource = new ResourcePattern(ResourceType.fromString(command[2]), command[3], PatternType.fromString(command[4]));
+                    AccessControlEntry entry = new AccessControlEntry(command[1], "*", AclOperation.fromString(command[5]), AclPermissionType.ALLOW);
+                    return admin.createAcls(List.of(new AclBinding(resource, entry))).all().get();
                 }
             case "sum":
             case "twice":
