@@ -11,6 +11,7 @@ import {
   addMember,
   alive,
   beginStalledLeave,
+  client,
   exitOf,
   expectExactResults,
   growTo,

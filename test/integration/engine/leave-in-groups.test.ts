@@ -5,6 +5,7 @@ import { createJobControl } from "../archive/jobs.ts";
 import {
   addMember,
   alive,
+  client,
   exitOf,
   expectExactResults,
   growTo,
