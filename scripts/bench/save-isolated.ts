@@ -42,8 +42,10 @@ const targetNetwork = "10.78.0";
 for (const each of [network, targetNetwork]) await run(["ip", "address", "add", `${each}.1/24`, "dev", "lo"]);
 const heapMebibytes = members === 1 ? 4_096 : 1_024;
 const heap = `${heapMebibytes}m`;
-await using source = await startBenchCluster(members, [], network, heap);
-await using target = await startBenchCluster(members, [], targetNetwork, heap);
+// This is the default. At the tests' interval of one second, a member with a thousand maps is never idle.
+const javaOptions = ["-Dhazelcast.metrics.collection.frequency=5"];
+await using source = await startBenchCluster(members, [], network, heap, javaOptions);
+await using target = await startBenchCluster(members, [], targetNetwork, heap, javaOptions);
 
 async function measure(
   side: Side,
