@@ -10,8 +10,8 @@ import type { PlainTask } from "./plain-task.ts";
 
 export const network = "10.77.0";
 const map = "bench";
-/** CPU time per second that all members together use when idle, for heartbeats and statistics. */
-const idleCpuMillis = 100;
+/** CPU time per second up to which the members count as idle. A PASSIVE member with a thousand maps uses 200, and the compiler 1,000. */
+const idleCpuMillis = 300;
 
 /** The cluster under measurement. */
 export interface BenchCluster extends AsyncDisposable {
