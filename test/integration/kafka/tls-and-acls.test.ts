@@ -57,9 +57,9 @@ test("a job is suspended while a permission is missing, and exact across a crash
   timeout: 400_000,
 }, async () => {
   for (const topic of ["orders", "orders_out"]) await rig.command(`kafka create ${topic} 1 3600000`);
-  await allow("topic orders literal", ["read", "describe", "describe_configs"]);
-  await allow("group shop literal", ["read"]);
-  await allow("topic orders_out literal", ["write", "describe"]);
+  await allow("topic orders LITERAL", ["read", "describe", "describe_configs"]);
+  await allow("group shop LITERAL", ["read"]);
+  await allow("topic orders_out LITERAL", ["write", "describe"]);
   await rig.command("kafka write orders 50 #");
   const id = await rig.command(
     `kafka copy orders 500 bootstrap.servers=localhost:9095 group.id=shop ${documented.join(" ")}`,
@@ -67,7 +67,7 @@ test("a job is suspended while a permission is missing, and exact across a crash
   const cause = expect.stringContaining("TransactionalIdAuthorizationException");
   expect((await rig.waitFor(id, "SUSPENDED")).suspension).toEqual({ by: "Engine", cause });
 
-  await allow("transactional_id jet.job- prefixed", ["write", "describe"]);
+  await allow("transactional_id jet.job- PREFIXED", ["write", "describe"]);
   knownValue(await engineJobs.resume(rig.target, id, signal));
   const numbers = (count: number) => Array.from({ length: count }, (_, number) => number).join(",");
   await expect.poll(() => rig.command("kafka results orders_out"), polling).toBe(numbers(50));
