@@ -11,7 +11,6 @@ import {
   smallSpec,
   waitForBlockerContaining,
 } from "../support/jobs/job-cluster.ts";
-import { computeJobProgress } from "../support/jobs/sample-job.ts";
 import { newestEngine as version } from "../support/members/engines.ts";
 import { type TestedCluster, testedCluster } from "../support/members/jet-clusters.ts";
 import { operatorFor, printState } from "../support/operator/operator-for.ts";
@@ -47,13 +46,18 @@ async function countInLogs(text: string): Promise<number> {
   return logs.join("").split(text).length - 1;
 }
 
-/** Resolves to the longest time in which the job's output did not change, which includes the time of a read. */
+/**
+ * Resolves to the longest time in which one result of the job did not change, which includes the time of a read. Reading
+ * the whole map this often would visit every partition, and take more CPU time than the job does.
+ */
 async function longestPause(signal: AbortSignal): Promise<number> {
-  let [longest, count, changedAt] = [0, -1, performance.now()];
+  const key = (await client.entries("out"))[0]![0] as string | number;
+  let [longest, value, changedAt] = [0, await client.get("out", key), performance.now()];
+  expect(value).toEqual(expect.any(String));
   while (!signal.aborted) {
-    const now = computeJobProgress((await client.entries("out")).map(([, value]) => value))?.count ?? count;
+    const now = await client.get("out", key);
     longest = Math.max(longest, performance.now() - changedAt);
-    if (now !== count) [count, changedAt] = [now, performance.now()];
+    if (now !== value) [value, changedAt] = [now, performance.now()];
     await sleep(20);
   }
   return longest;
