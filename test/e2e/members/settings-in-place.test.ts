@@ -63,6 +63,15 @@ async function longestPause(signal: AbortSignal): Promise<number> {
   return longest;
 }
 
+/** Returns, for each edit, when the last member logged that it had applied it. */
+async function timesOfEffect(): Promise<number[]> {
+  const logs = await Promise.all(
+    [0, 1, 2].map((ordinal) => cluster.kubectl("logs", "--timestamps", `shop-${ordinal}`)),
+  );
+  const times = logs.map((log) => (log.match(/^\S+(?= .*Applied the settings)/gm) ?? []).map(Date.parse));
+  return times[0]!.map((_, number) => Math.max(...times.map((member) => member[number]!)));
+}
+
 /** Each edit changes the time to live. Some also add a structure or an index, or change the eviction. */
 function edit(number: number): object {
   const sessions = {
@@ -80,16 +89,19 @@ test("twenty edits under load restart no member and no job", async () => {
   expect(await plannedStepReasons(cluster, specWith(edit(0)))).toEqual(["SettingsChanged"]);
   const stop = new AbortController();
   const pause = longestPause(stop.signal);
-  const seconds: string[] = [];
+  const starts: number[] = [];
+  const reports: number[] = [];
   for (let number = 0; number < 20; number++) {
-    const start = performance.now();
+    starts.push(Date.now());
     await cluster.apply(specWith(edit(number)));
     await cluster.ready(3);
-    seconds.push(((performance.now() - start) / 1_000).toFixed(1));
+    reports.push(Date.now());
   }
   stop.abort();
+  const seconds = (ends: number[]) => ends.map((end, number) => ((end - starts[number]!) / 1_000).toFixed(1)).join(" ");
+  console.log(`longest pause of the job: ${Math.round(await pause)} ms`);
   console.log(
-    `longest pause of the job: ${Math.round(await pause)} ms; seconds until each edit is reported: ${seconds.join(" ")}`,
+    `seconds until each edit is in effect: ${seconds(await timesOfEffect())}; until it is reported: ${seconds(reports)}`,
   );
 
   expect(await countInLogs("Applied the settings")).toBe(3 * 20);
