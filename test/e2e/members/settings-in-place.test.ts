@@ -34,6 +34,7 @@ beforeAll(async () => {
   const target = connectionTarget(cluster, version);
   job = await startCountingJob(target, { name: "count", rate: 1_000 });
   client = await startClient(clusterHost, { ...target, name: "sessions" });
+  await client.waitConnected(60_000);
   await client.fill("sessions", { entries: 20_000, length: 20 });
 });
 beforeEach(() => onTestFailed(() => printState(cluster, operator)));
